@@ -1,5 +1,5 @@
 import { defineConfig } from "vitest/config";
-import { filesOnSteadyClock, filesToIsolate, testFolders } from "./test/ci/isolation.js";
+import { filesOnSteadyClock, filesToIsolate, testFolders } from "./test/ci/isolation.ts";
 
 /** The suffix of a test file selects its group, as test/TESTING.md describes. A unit test has none. */
 const groupOf = (file: string): string => /\.(smoke|slow|ci|nightly)\.test\.ts$/.exec(file)?.[1] ?? "unit";

@@ -19,7 +19,7 @@ function generate(folder, ...generators) {
   const plugins = generators.map((local) => ({
     // Run each plugin once for all directories, since some generated files cover all definitions.
     ...{ local, out: "src/gen", strategy: "all" },
-    opt: ["target=ts", "import_extension=js"],
+    opt: ["target=ts", "import_extension=ts", ...(local === "protoc-gen-es" ? ["erasable_syntax=true"] : [])],
   }));
   buf(folder, "generate", "--template", JSON.stringify({ version: "v2", plugins }));
 }

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { eventually, eventuallyPasses, withGrowingTimeout } from "./eventually.js";
+import { eventually, eventuallyPasses, withGrowingTimeout } from "./eventually.ts";
 
 it("resolves with the first truthy value", async () => {
   const values = [undefined, false, 0, "ready"];

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { randomInt } from "node:crypto";
-import { freePorts as findFreePorts } from "@quorate/testing/network";
+import { freePorts as findFreePorts } from "#testing/network";
 
 /**
  * The range of ports for tests. It is below the ports of `quorate dev --port 0` and of outgoing connections,

@@ -1,20 +1,20 @@
 import { join } from "node:path";
 import { type Server, ServerCredentials } from "@grpc/grpc-js";
 import { pino } from "pino";
-import { NEWEST_LEVEL } from "../common/dist/feature-levels.js";
-import { makeFolder, removeFolder } from "../sdk/testing/dist/folder.js";
-import { ClientServices } from "../server/dist/client-services.js";
-import { establishIdentity, recordStart, withNewStart } from "../server/dist/node/bootstrap/identity.js";
-import type { Failure } from "../server/dist/node/failure.js";
-import { Node } from "../server/dist/node/node.js";
-import { NodeStartup } from "../server/dist/node/node-startup.js";
-import { sessionless } from "../server/dist/node/requests/proposals.js";
-import { optionValues } from "../server/dist/options/option-values.js";
-import type { CommandBody, Result } from "../server/dist/state-machine/index.js";
-import { openDataDirectory } from "../server/dist/storage/data-directory.js";
-import { LogStore } from "../server/dist/storage/log/log-store.js";
-import { memoryStorage } from "../server/dist/storage/memory-storage.js";
-import { plainDialling } from "../server/dist/transport/dialling.js";
+import { NEWEST_LEVEL } from "../common/src/feature-levels.ts";
+import { makeFolder, removeFolder } from "../sdk/testing/src/folder.ts";
+import { ClientServices } from "../server/src/client-services.ts";
+import { establishIdentity, recordStart, withNewStart } from "../server/src/node/bootstrap/identity.ts";
+import type { Failure } from "../server/src/node/failure.ts";
+import { Node } from "../server/src/node/node.ts";
+import { NodeStartup } from "../server/src/node/node-startup.ts";
+import { sessionless } from "../server/src/node/requests/proposals.ts";
+import { optionValues } from "../server/src/options/option-values.ts";
+import type { CommandBody, Result } from "../server/src/state-machine/index.ts";
+import { openDataDirectory } from "../server/src/storage/data-directory.ts";
+import { LogStore } from "../server/src/storage/log/log-store.ts";
+import { memoryStorage } from "../server/src/storage/memory-storage.ts";
+import { plainDialling } from "../server/src/transport/dialling.ts";
 
 export type { CommandBody, Result };
 

@@ -1,9 +1,9 @@
-import type { GlobalOptions } from "./arguments/global-options.js";
-import type { ArgumentsOf, ArgumentValue, Options, Positionals } from "./arguments/option.js";
-import type { ClientPool } from "./client/client-pool.js";
-import type { ExitCode } from "./errors/exit-code.js";
-import type { Output, OutputFormats } from "./output/output.js";
-import type { Terminal } from "./terminal.js";
+import type { GlobalOptions } from "./arguments/global-options.ts";
+import type { ArgumentsOf, ArgumentValue, Options, Positionals } from "./arguments/option.ts";
+import type { ClientPool } from "./client/client-pool.ts";
+import type { ExitCode } from "./errors/exit-code.ts";
+import type { Output, OutputFormats } from "./output/output.ts";
+import type { Terminal } from "./terminal.ts";
 
 /** The environment in which a command runs. */
 export interface CommandContext {

@@ -1,8 +1,8 @@
 #!/usr/bin/env node
-import "@quorate/common/debugger-signal";
-import "@quorate/common/lost-terminal";
-import "@quorate/common/node-version";
-import { enableCompileCache } from "@quorate/common/compile-cache";
+import "#common/debugger-signal";
+import "#common/lost-terminal";
+import "#common/node-version";
+import { enableCompileCache } from "#common/compile-cache";
 
 /** How long a finished command may take to exit by itself, in milliseconds. */
 const LINGER_MS = 500;
@@ -12,20 +12,20 @@ void main(process.argv.slice(2));
 
 async function main(argv: readonly string[]): Promise<void> {
   if (argv[0] === "server" && argv[1] === "--print-interpreter") {
-    const { serverInterpreter } = await import("./server-launch/interpreter.js");
+    const { serverInterpreter } = await import("./server-launch/interpreter.ts");
     // A module that NODE_OPTIONS preloads could keep the process alive, and the node from starting.
     process.stdout.write(`${serverInterpreter(argv[2])}\n`, () => process.exit());
     return;
   }
   if (argv[0] === "server") {
     // Early, because the replacement repeats everything that this process has done.
-    const { replaceProcessWithFlags } = await import("./server-launch/replace-process.js");
+    const { replaceProcessWithFlags } = await import("./server-launch/replace-process.ts");
     replaceProcessWithFlags(import.meta.filename);
   }
   // Import dynamically, because static imports would be evaluated before the signal handlers are installed.
   const [{ runCli }, { processTerminal }] = await Promise.all([
-    import("./program.js"),
-    import("./process-terminal.js"),
+    import("./program.ts"),
+    import("./process-terminal.ts"),
   ]);
   let lingerMs = LINGER_MS;
   const exitPromptly = (): void => {

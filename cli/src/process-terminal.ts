@@ -1,10 +1,10 @@
 import { isatty } from "node:tty";
-import { CommandFailure } from "./errors/command-failure.js";
-import { exitCode, signalExitCode } from "./errors/exit-code.js";
-import { drained } from "./files/drained.js";
-import { readToEnd } from "./files/read-input.js";
-import { interruptions } from "./signals/interruption.js";
-import type { Terminal } from "./terminal.js";
+import { CommandFailure } from "./errors/command-failure.ts";
+import { exitCode, signalExitCode } from "./errors/exit-code.ts";
+import { drained } from "./files/drained.ts";
+import { readToEnd } from "./files/read-input.ts";
+import { interruptions } from "./signals/interruption.ts";
+import type { Terminal } from "./terminal.ts";
 
 /** Creates a Terminal backed by the standard streams of this process. */
 export function processTerminal(): Terminal {

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { memoryTerminal } from "../test-support/memory-terminal.js";
-import { commandsFor, loadCatalogue } from "./catalogue.js";
-import { parseCommandLine } from "./command-line/parse.js";
-import { runCli } from "./program.js";
+import { memoryTerminal } from "../test-support/memory-terminal.ts";
+import { commandsFor, loadCatalogue } from "./catalogue.ts";
+import { parseCommandLine } from "./command-line/parse.ts";
+import { runCli } from "./program.ts";
 
 const catalogue = await loadCatalogue();
 const commands = catalogue.flatMap((each) => ("commands" in each ? [each, ...each.commands] : [each]));

@@ -1,9 +1,9 @@
 import { existsSync } from "node:fs";
 import { createRequire } from "node:module";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import type * as Repair from "@quorate/server/repair";
-import { CommandFailure } from "./errors/command-failure.js";
-import { exitCode } from "./errors/exit-code.js";
+import type * as Repair from "#server/repair";
+import { CommandFailure } from "./errors/command-failure.ts";
+import { exitCode } from "./errors/exit-code.ts";
 
 /**
  * Path of the server's entry point, to start it as a separate process. `memory` is a server that keeps its

@@ -1,4 +1,4 @@
-import type { Entry } from "@quorate/sdk";
+import type { Entry } from "#sdk";
 
 /** Creates an entry at revision 3 for output tests. */
 export function entry(path: string, value: string | Uint8Array, user = ""): Entry {

@@ -1,4 +1,4 @@
-import type { Terminal } from "../src/terminal.js";
+import type { Terminal } from "../src/terminal.ts";
 
 /** A terminal that records what is written. */
 export interface MemoryTerminal extends Terminal {

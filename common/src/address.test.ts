@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { formatAddress, hostAndPort, splitAddress } from "./address.js";
+import { formatAddress, hostAndPort, splitAddress } from "./address.ts";
 
 it.each([
   ["n1.example.com:7400", "n1.example.com", 7400],

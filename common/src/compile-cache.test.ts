@@ -12,7 +12,7 @@ import module from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { enableCompileCache } from "./compile-cache.js";
+import { enableCompileCache } from "./compile-cache.ts";
 
 let home: string;
 

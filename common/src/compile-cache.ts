@@ -1,7 +1,7 @@
 import { readdirSync, rmSync, statSync } from "node:fs";
 import module from "node:module";
 import { join } from "node:path";
-import { makePrivateDirectory } from "./make-directory.js";
+import { makePrivateDirectory } from "./make-directory.ts";
 
 /** The write permissions of the group and of all users. */
 const WRITABLE_BY_OTHERS = 0o022;

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { DeletionFinder } from "./deletions.js";
+import { DeletionFinder } from "./deletions.ts";
 
 /** The keys that one revision deleted. Revision N happens at second N, unless `timeMs` is given. */
 function deleted(revision, keys, { written = 1, timeMs = revision * 1_000, path = "/a/", ...previous } = {}) {

@@ -1,8 +1,8 @@
 // Finds the deletions below a path that a user may want to undo.
 
-import type { ExportedMetadata } from "./backup/exported-key.js";
-import { commonPath } from "./key-paths.js";
-import { isQueueKey } from "./recipes/message-queues.js";
+import type { ExportedMetadata } from "./backup/exported-key.ts";
+import { commonPath } from "./key-paths.ts";
+import { isQueueKey } from "./recipes/message-queues.ts";
 
 /** The longest pause between the deletes of one script, in milliseconds. */
 const PAUSE_MS_MAX = 60_000;

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { parseEndpointLists } from "./endpoint-list.js";
+import { parseEndpointLists } from "./endpoint-list.ts";
 
 const parse = (...lists: string[]) => parseEndpointLists(lists, 7400, (problem) => new Error(problem));
 

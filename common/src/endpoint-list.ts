@@ -1,5 +1,5 @@
 import { isIP } from "node:net";
-import { formatAddress, splitAddress } from "./address.js";
+import { formatAddress, splitAddress } from "./address.ts";
 
 /** The default port for clients. */
 export const CLIENT_PORT = 7400;

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { countedSince, mergeHistograms, quantileMs } from "./histogram.js";
+import { countedSince, mergeHistograms, quantileMs } from "./histogram.ts";
 
 const boundsMs = [1, 2, 10];
 

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { directoryOf, isInside, nameOf } from "./key-paths.js";
+import { directoryOf, isInside, nameOf } from "./key-paths.ts";
 
 it("a directory contains itself and the paths below it, but no sibling with a longer name", () => {
   const paths = ["/", "/a", "/a/b/c", "/ab", "/b/a"];

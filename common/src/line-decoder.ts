@@ -1,5 +1,5 @@
 import { isUtf8 } from "node:buffer";
-import { encodingOf } from "./text-encoding.js";
+import { encodingOf } from "./text-encoding.ts";
 
 const LINE_FEED = 0x0a;
 

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
-import { makeDirectory, makePrivateDirectory } from "./make-directory.js";
+import { makeDirectory, makePrivateDirectory } from "./make-directory.ts";
 
 const root = mkdtempSync(join(tmpdir(), "quorate-directory-"));
 afterAll(() => rmSync(root, { recursive: true }));

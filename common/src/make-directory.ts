@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
-import { syncPath } from "./sync-path.js";
+import { syncPath } from "./sync-path.ts";
 
 /** Creates a directory and its missing parents, and syncs the entry of each. */
 export function makeDirectory(path: string, mode = 0o777): void {

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { nodeFlags } from "./node-flags.js";
+import { nodeFlags } from "./node-flags.ts";
 
 const GIB = 1024 ** 3;
 const sizes = ["--max-semi-space-size=16", "--heap-growing-percent=70"];

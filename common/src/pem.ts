@@ -1,6 +1,6 @@
 // TLS file parsing, shared by the server and the CLI.
-import { derTag, readDerValues } from "./der.js";
-import { decodeTextFile } from "./text-encoding.js";
+import { derTag, readDerValues } from "./der.ts";
+import { decodeTextFile } from "./text-encoding.ts";
 
 /** The supported kinds of TLS file, and their PEM labels. */
 const labels = {

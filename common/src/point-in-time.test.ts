@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { parseTime } from "./point-in-time.js";
+import { parseTime } from "./point-in-time.ts";
 
 const local = (day: number, hour: number, minute = 0): number =>
   new Date(2030, 0, day, hour, minute).getTime();

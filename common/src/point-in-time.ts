@@ -1,4 +1,4 @@
-import { parseDuration } from "./units.js";
+import { parseDuration } from "./units.ts";
 
 /** The forms that {@link parseTime} accepts, for error messages. */
 export const timeExamples = "14:00, 2030-01-31 14:00, 2030-01-31T13:00:00Z, or 15m for 15 minutes ago";

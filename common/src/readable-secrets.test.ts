@@ -1,7 +1,7 @@
 import { chmodSync, mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { isOnContainerMount, readableSecrets } from "./readable-secrets.js";
+import { isOnContainerMount, readableSecrets } from "./readable-secrets.ts";
 
 /** Creates a file in a folder that everybody can reach, which the user's own temporary folder may not be. */
 function secret(name: string, mode: number): { top: string; file: string } {

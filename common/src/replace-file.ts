@@ -1,6 +1,6 @@
 import { closeSync, fsyncSync, openSync, renameSync } from "node:fs";
 import { dirname } from "node:path";
-import { syncPath } from "./sync-path.js";
+import { syncPath } from "./sync-path.ts";
 
 /**
  * Replaces `file` with a finished `draft` in the same directory. After a crash the file has the old contents

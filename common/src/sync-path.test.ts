@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { syncPath } from "./sync-path.js";
+import { syncPath } from "./sync-path.ts";
 
 it("does not wait for the writer of a named pipe", () => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-sync-"));

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { decodeTextFile } from "./text-encoding.js";
+import { decodeTextFile } from "./text-encoding.ts";
 
 const text = "name: ä\r\n";
 const bigEndian = Buffer.from(`\ufeff${text}`, "utf16le").swap16();

@@ -1,6 +1,6 @@
 // How commands read their environment variables.
 import { existsSync, readFileSync } from "node:fs";
-import { decodeTextFile } from "./text-encoding.js";
+import { decodeTextFile } from "./text-encoding.ts";
 
 /** The environment variables of a process. */
 export type Environment = Readonly<Record<string, string | undefined>>;

@@ -1,7 +1,7 @@
 #!/usr/bin/env node
-import { plainArguments } from "./commands/check-options.js";
-import { runCheck } from "./commands/check-run.js";
-import { EXIT_CODES } from "./commands/exit-codes.js";
+import { plainArguments } from "./commands/check-options.ts";
+import { runCheck } from "./commands/check-run.ts";
+import { EXIT_CODES } from "./commands/exit-codes.ts";
 
 // An internal error is not a verdict, but by default Node.js would exit with the code for an illegal history.
 process.on("uncaughtException", (error) => {
@@ -11,4 +11,4 @@ process.on("uncaughtException", (error) => {
 
 const [command, ...args] = process.argv.slice(2);
 const check = command === "check" ? plainArguments(args) : undefined;
-await (check === undefined ? import("./commands/command-line.js") : runCheck(check));
+await (check === undefined ? import("./commands/command-line.ts") : runCheck(check));

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { connectionProblem } from "./connection-problem.js";
+import { connectionProblem } from "./connection-problem.ts";
 
 it.each([
   [

@@ -1,4 +1,4 @@
-import { ErrorCode } from "./gen/quorate/v1/types_pb.js";
+import { ErrorCode } from "./gen/quorate/v1/types_pb.ts";
 
 /** The codes that servers return. They have numbers on the wire. */
 export type WireErrorCode = Exclude<keyof typeof ErrorCode, "UNSPECIFIED">;
@@ -311,11 +311,13 @@ export function isWireErrorCode(name: string | undefined): name is WireErrorCode
   return name !== undefined && Object.hasOwn(ErrorCode, name) && Object.hasOwn(errorDefinitions, name);
 }
 
+const codeNames = new Map<number, string>(Object.entries(ErrorCode).map(([name, number]) => [number, name]));
+
 /**
  * Converts a numeric wire code to its name. Returns undefined for UNSPECIFIED and for codes added in newer
  * versions.
  */
 export function wireErrorCode(number: ErrorCode): WireErrorCode | undefined {
-  const name = ErrorCode[number];
+  const name = codeNames.get(number);
   return isWireErrorCode(name) ? name : undefined;
 }

@@ -1,24 +1,24 @@
 // The code generated from proto/etcd (the etcd v3 API). It is a separate entry point because some names clash
 // with Quorate's protocol.
 import type { DescMessage, DescService, MessageShape } from "@bufbuild/protobuf";
-import { etcdWireFunctions } from "./gen/etcd-wire-functions.js";
-import { type GrpcServiceDefinition, grpcServiceDefinition } from "./grpc.js";
-import { type Codec, codecOf } from "./wire/codec.js";
+import { etcdWireFunctions } from "./gen/etcd-wire-functions.ts";
+import { type GrpcServiceDefinition, grpcServiceDefinition } from "./grpc.ts";
+import { type Codec, codecOf } from "./wire/codec.ts";
 
-export { expectedServer } from "./expected-server.js";
-export * from "./gen/etcd/auth_pb.js";
-export * from "./gen/etcd/cluster_pb.js";
-export * from "./gen/etcd/election_pb.js";
-export * from "./gen/etcd/kv_pb.js";
-export * from "./gen/etcd/lease_pb.js";
-export * from "./gen/etcd/lock_pb.js";
-export * from "./gen/etcd/maintenance_pb.js";
-export * from "./gen/etcd/mvcc_pb.js";
-export * from "./gen/etcd/permission_pb.js";
-export * from "./gen/etcd/types_pb.js";
-export * from "./gen/etcd/watch_pb.js";
-export type { GrpcMethod } from "./grpc.js";
-export { renewingCredentials } from "./renewing-credentials.js";
+export { expectedServer } from "./expected-server.ts";
+export * from "./gen/etcd/auth_pb.ts";
+export * from "./gen/etcd/cluster_pb.ts";
+export * from "./gen/etcd/election_pb.ts";
+export * from "./gen/etcd/kv_pb.ts";
+export * from "./gen/etcd/lease_pb.ts";
+export * from "./gen/etcd/lock_pb.ts";
+export * from "./gen/etcd/maintenance_pb.ts";
+export * from "./gen/etcd/mvcc_pb.ts";
+export * from "./gen/etcd/permission_pb.ts";
+export * from "./gen/etcd/types_pb.ts";
+export * from "./gen/etcd/watch_pb.ts";
+export type { GrpcMethod } from "./grpc.ts";
+export { renewingCredentials } from "./renewing-credentials.ts";
 
 /** Builds the grpc-js definition of an etcd API service. */
 export function etcdServiceDefinition<Service extends DescService>(

@@ -1,7 +1,7 @@
 import type { DescMessage, DescService, Message, MessageShape } from "@bufbuild/protobuf";
-import { codecOf } from "./wire/codec.js";
-import type { WireFunctions } from "./wire/functions.js";
-import type { Written } from "./wire/written.js";
+import { codecOf } from "./wire/codec.ts";
+import type { WireFunctions } from "./wire/functions.ts";
+import type { Written } from "./wire/written.ts";
 
 /** A method in the form that grpc-js expects. */
 export interface GrpcMethod<Request extends Message = Message, Response extends Message = Message> {

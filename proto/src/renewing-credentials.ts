@@ -1,5 +1,5 @@
 import type { Socket } from "node:net";
-import type { Connector } from "./silent-connections.js";
+import type { Connector } from "./silent-connections.ts";
 
 /** Credentials of grpc-js. */
 interface Credentials {

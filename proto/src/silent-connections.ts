@@ -1,5 +1,5 @@
 import type { Socket } from "node:net";
-import { unansweredWithoutTls } from "./connection-problem.js";
+import { unansweredWithoutTls } from "./connection-problem.ts";
 
 /** The part of a grpc-js connector that is needed here. */
 export interface Connector {

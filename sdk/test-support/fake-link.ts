@@ -2,8 +2,8 @@ import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import { once } from "node:events";
 import { connect, createServer, type Socket } from "node:net";
 import { onTestFinished } from "vitest";
-import { unusedPort } from "../../test/free-ports.js";
-import type { ScriptedNode } from "./scripted-node.js";
+import { unusedPort } from "../../test/free-ports.ts";
+import type { ScriptedNode } from "./scripted-node.ts";
 
 /** A network path to a scripted node, which lasts until the end of the test. */
 export class FakeLink {

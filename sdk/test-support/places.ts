@@ -1,4 +1,4 @@
-import type { Argument } from "../src/arguments/call.js";
+import type { Argument } from "../src/arguments/call.ts";
 
 /** Identifies an argument of a call, or a nested field of an argument. */
 export interface Place {

@@ -7,7 +7,7 @@ import {
   type Result,
   startMemoryNode,
   submit,
-} from "../../test/memory-node.test-support.js";
+} from "../../test/memory-node.test-support.ts";
 
 /** A key's current version. */
 interface StoredKey {

@@ -1,9 +1,9 @@
 import * as v from "valibot";
 import { expect } from "vitest";
-import { eventually } from "../../test/eventually.js";
-import { collectWarnings } from "../../test/warnings.js";
-import type { ConnectOptions } from "../src/options/options.js";
-import { scriptedCluster } from "./scripted-cluster.js";
+import { eventually } from "../../test/eventually.ts";
+import { collectWarnings } from "../../test/warnings.ts";
+import type { ConnectOptions } from "../src/options/options.ts";
+import { scriptedCluster } from "./scripted-cluster.ts";
 
 export const schemas = { url: v.optional(v.string(), "default"), extra: v.optional(v.string(), "default") };
 export const token = "quorate_0123456789abcdef";

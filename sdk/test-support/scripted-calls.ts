@@ -13,9 +13,9 @@ import {
   type PingRequest,
   SessionService,
   SpaceService,
-} from "@quorate/proto";
-import type { ScriptedNode } from "./scripted-node.js";
-import { trailer } from "./wire-errors.js";
+} from "#proto";
+import type { ScriptedNode } from "./scripted-node.ts";
+import { trailer } from "./wire-errors.ts";
 
 type Handler = handleUnaryCall<unknown, unknown>;
 

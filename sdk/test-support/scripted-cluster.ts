@@ -1,9 +1,9 @@
 import { afterAll, afterEach } from "vitest";
-import { connect } from "../src/client/connect.js";
-import type { Quorate } from "../src/client/quorate.js";
-import type { ConnectOptions } from "../src/options/options.js";
-import { RealStore } from "./real-store.js";
-import { ScriptedNode } from "./scripted-node.js";
+import { connect } from "../src/client/connect.ts";
+import type { Quorate } from "../src/client/quorate.ts";
+import type { ConnectOptions } from "../src/options/options.ts";
+import { RealStore } from "./real-store.ts";
+import { ScriptedNode } from "./scripted-node.ts";
 
 /** Starts servers and nodes, and opens clients, for the tests of one file. */
 interface ScriptedCluster {

@@ -1,5 +1,5 @@
 import type { EventEmitter } from "node:events";
-import type { StreamHeartbeat } from "@quorate/proto";
+import type { StreamHeartbeat } from "#proto";
 
 const INTERVAL_MS = 250;
 /** The number of intervals after which a problem is reported. */

@@ -1,12 +1,12 @@
 import { EventEmitter } from "node:events";
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import { type Client, connectivityState, Metadata, status } from "@grpc/grpc-js";
-import { ErrorCode, SessionReplySchema, type SessionRequest } from "@quorate/proto";
 import { vi } from "vitest";
-import * as channels from "../src/endpoints/channel.js";
-import * as names from "../src/endpoints/name-resolver.js";
-import { Unavailable } from "../src/errors/quorate-error.js";
-import { trailer } from "./wire-errors.js";
+import { ErrorCode, SessionReplySchema, type SessionRequest } from "#proto";
+import * as channels from "../src/endpoints/channel.ts";
+import * as names from "../src/endpoints/name-resolver.ts";
+import { Unavailable } from "../src/errors/quorate-error.ts";
+import { trailer } from "./wire-errors.ts";
 
 /** `dark` completes no dial, `hung` responds to nothing after the dial, and `partitioned` has no quorum. */
 export const faults = ["down", "dark", "hung", "partitioned", "foreign"] as const;

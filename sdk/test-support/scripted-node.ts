@@ -9,14 +9,14 @@ import {
   type SessionRequest,
   SessionService,
   WatchService,
-} from "@quorate/proto";
-import { unusedPort } from "../../test/free-ports.js";
-import { bind } from "../../test/memory-node.test-support.js";
-import type { RealStore } from "./real-store.js";
-import { addUnaryCalls } from "./scripted-calls.js";
-import { ScriptedSession } from "./scripted-session.js";
-import { ScriptedWatches } from "./scripted-watches.js";
-import { Upstream } from "./upstream.js";
+} from "#proto";
+import { unusedPort } from "../../test/free-ports.ts";
+import { bind } from "../../test/memory-node.test-support.ts";
+import type { RealStore } from "./real-store.ts";
+import { addUnaryCalls } from "./scripted-calls.ts";
+import { ScriptedSession } from "./scripted-session.ts";
+import { ScriptedWatches } from "./scripted-watches.ts";
+import { Upstream } from "./upstream.ts";
 
 /** What a scripted node does with an operation. */
 export type OperationVerdict =

@@ -1,7 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import { type ServerDuplexStream, status } from "@grpc/grpc-js";
 import {
-  ErrorCode,
   grpcServiceDefinition,
   type Operation,
   type OperationResult,
@@ -11,11 +10,12 @@ import {
   SessionRequestSchema,
   SessionService,
   type SessionWelcome,
-} from "@quorate/proto";
-import { sendHeartbeats } from "./scripted-heartbeats.js";
-import type { OperationVerdict, ScriptedNode } from "./scripted-node.js";
-import type { UpstreamCall } from "./upstream.js";
-import { trailer, wireError } from "./wire-errors.js";
+  wireErrorCode,
+} from "#proto";
+import { sendHeartbeats } from "./scripted-heartbeats.ts";
+import type { OperationVerdict, ScriptedNode } from "./scripted-node.ts";
+import type { UpstreamCall } from "./upstream.ts";
+import { trailer, wireError } from "./wire-errors.ts";
 
 const { connect } = grpcServiceDefinition(SessionService);
 const emptyReply: SessionReply = {
@@ -115,7 +115,7 @@ export class ScriptedSession {
   #greet(request: SessionRequest, hello: SessionHello): void {
     const { refuseHello, welcomeAfter, upstream } = this.#node;
     if (refuseHello !== undefined) {
-      const details = `refused: ${ErrorCode[refuseHello]}`;
+      const details = `refused: ${wireErrorCode(refuseHello)}`;
       this.call.emit("error", { code: status.FAILED_PRECONDITION, details, metadata: trailer(refuseHello) });
       return;
     }

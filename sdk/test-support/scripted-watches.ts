@@ -8,12 +8,12 @@ import {
   type WatchReply,
   type WatchRequest,
   WatchService,
-} from "@quorate/proto";
-import { sendHeartbeats } from "./scripted-heartbeats.js";
-import type { ScriptedNode } from "./scripted-node.js";
-import { splitEvents, splitInitial } from "./split-replies.js";
-import type { UpstreamCall } from "./upstream.js";
-import { trailer, wireError } from "./wire-errors.js";
+} from "#proto";
+import { sendHeartbeats } from "./scripted-heartbeats.ts";
+import type { ScriptedNode } from "./scripted-node.ts";
+import { splitEvents, splitInitial } from "./split-replies.ts";
+import type { UpstreamCall } from "./upstream.ts";
+import { trailer, wireError } from "./wire-errors.ts";
 
 type WatchCall = ServerDuplexStream<WatchRequest, WatchReply>;
 type Body = WatchReply["reply"];

@@ -1,4 +1,4 @@
-import type { WatchEvents, WatchInitial } from "@quorate/proto";
+import type { WatchEvents, WatchInitial } from "#proto";
 
 // The server splits a watch's replies only at about a megabyte. These functions split small ones in the same way.
 

@@ -1,6 +1,6 @@
 import { type ClientDuplexStream, Metadata, type ServiceError, type StatusObject } from "@grpc/grpc-js";
-import type { GrpcMethod } from "@quorate/proto";
-import type { RealStore } from "./real-store.js";
+import type { GrpcMethod } from "#proto";
+import type { RealStore } from "./real-store.ts";
 
 /** The sending side of a stream to the server. */
 export interface UpstreamCall<Request> {

@@ -1,5 +1,5 @@
 import { render } from "preact";
-import { Frame } from "./frame/frame.js";
+import { Frame } from "./frame/frame.tsx";
 
 const place = document.getElementById("console");
 if (place !== null) {

@@ -1,4 +1,4 @@
-import { COST_UNIT_BYTES } from "@quorate/common/load-counts";
+import { COST_UNIT_BYTES } from "#common/load-counts";
 
 const values = {
   /**

@@ -1,45 +1,45 @@
 import { Server as GrpcServer } from "@grpc/grpc-js";
-import { Health } from "@quorate/proto";
 import type { Logger } from "pino";
-import { clientRestrictions } from "./api/console/exposure.js";
-import { hostOf } from "./api/console/guard.js";
-import { ConsoleOpening } from "./api/console/opening.js";
-import { MemberEndpoints } from "./api/etcd/cluster/member-endpoints.js";
-import type { EtcdApi } from "./api/etcd/etcd-services.js";
-import { guardedServer } from "./api/grpc/guarded-server.js";
-import { addHealthService } from "./api/grpc/health.js";
-import { addReflectionService } from "./api/grpc/reflection.js";
-import { addAuthService } from "./api/native/auth/auth-service.js";
-import { services } from "./api/native/calls.js";
-import { addClusterService, type ClusterIdentity } from "./api/native/cluster/cluster-service.js";
-import { inspection } from "./api/native/cluster/inspection.js";
-import { memberQuery } from "./api/native/cluster/member-query.js";
-import { Heartbeats } from "./api/native/heartbeats.js";
-import { addKvService } from "./api/native/kv-service.js";
-import { addLeaseService } from "./api/native/lease-service.js";
-import type { OpenSessions } from "./api/native/open-sessions.js";
-import { quorateProtocol } from "./api/native/protocol.js";
-import { addSessionService } from "./api/native/session-service.js";
-import { addSpaceService } from "./api/native/space-service.js";
-import { addWatchService } from "./api/native/watch-service.js";
-import { PhysicalBackups } from "./backup/physical-backups.js";
-import { bounds } from "./bounds.js";
-import type { Node } from "./node/node.js";
-import { hashOf } from "./node/tokens/new-token.js";
-import type { Tracer } from "./node/traces/tracer.js";
-import { Accounts } from "./operations/auth/accounts.js";
-import { Callers, type Issuer, type RootToken } from "./operations/auth/callers.js";
-import { Guard } from "./operations/auth/guard.js";
-import { Audit, type AuditSink } from "./operations/observers/audit.js";
-import { RequestLog } from "./operations/observers/request-log.js";
-import { Operations } from "./operations/operations.js";
-import { LostRevisions } from "./operations/sessions/lost-revisions.js";
-import { portThatNeedsAuthentication } from "./options/open-ports.js";
-import type { ServerOptions } from "./options/server-options.js";
-import type { Ports } from "./ports/ports.js";
-import { listenGrpc, shutdown } from "./ports/serving.js";
-import type { Inspect } from "./transport/inspect-call.js";
-import { areSlowClientsReading } from "./transport/piecewise-writes.js";
+import { Health } from "#proto";
+import { clientRestrictions } from "./api/console/exposure.ts";
+import { hostOf } from "./api/console/guard.ts";
+import { ConsoleOpening } from "./api/console/opening.ts";
+import { MemberEndpoints } from "./api/etcd/cluster/member-endpoints.ts";
+import type { EtcdApi } from "./api/etcd/etcd-services.ts";
+import { guardedServer } from "./api/grpc/guarded-server.ts";
+import { addHealthService } from "./api/grpc/health.ts";
+import { addReflectionService } from "./api/grpc/reflection.ts";
+import { addAuthService } from "./api/native/auth/auth-service.ts";
+import { services } from "./api/native/calls.ts";
+import { addClusterService, type ClusterIdentity } from "./api/native/cluster/cluster-service.ts";
+import { inspection } from "./api/native/cluster/inspection.ts";
+import { memberQuery } from "./api/native/cluster/member-query.ts";
+import { Heartbeats } from "./api/native/heartbeats.ts";
+import { addKvService } from "./api/native/kv-service.ts";
+import { addLeaseService } from "./api/native/lease-service.ts";
+import type { OpenSessions } from "./api/native/open-sessions.ts";
+import { quorateProtocol } from "./api/native/protocol.ts";
+import { addSessionService } from "./api/native/session-service.ts";
+import { addSpaceService } from "./api/native/space-service.ts";
+import { addWatchService } from "./api/native/watch-service.ts";
+import { PhysicalBackups } from "./backup/physical-backups.ts";
+import { bounds } from "./bounds.ts";
+import type { Node } from "./node/node.ts";
+import { hashOf } from "./node/tokens/new-token.ts";
+import type { Tracer } from "./node/traces/tracer.ts";
+import { Accounts } from "./operations/auth/accounts.ts";
+import { Callers, type Issuer, type RootToken } from "./operations/auth/callers.ts";
+import { Guard } from "./operations/auth/guard.ts";
+import { Audit, type AuditSink } from "./operations/observers/audit.ts";
+import { RequestLog } from "./operations/observers/request-log.ts";
+import { Operations } from "./operations/operations.ts";
+import { LostRevisions } from "./operations/sessions/lost-revisions.ts";
+import { portThatNeedsAuthentication } from "./options/open-ports.ts";
+import type { ServerOptions } from "./options/server-options.ts";
+import type { Ports } from "./ports/ports.ts";
+import { listenGrpc, shutdown } from "./ports/serving.ts";
+import type { Inspect } from "./transport/inspect-call.ts";
+import { areSlowClientsReading } from "./transport/piecewise-writes.ts";
 
 /** Dependencies of {@link ClientServices}. */
 export interface ClientServicesParts {
@@ -158,8 +158,8 @@ export class ClientServices {
       new MemberEndpoints(node, this.operations, "").publish();
       return;
     }
-    const { createEtcdApi } = await import("./api/etcd/etcd-services.js");
-    const { requestedBackups } = await import("./backup/requested-backup.js");
+    const { createEtcdApi } = await import("./api/etcd/etcd-services.ts");
+    const { requestedBackups } = await import("./backup/requested-backup.ts");
     const etcd = createEtcdApi(grpcOptions, {
       node,
       operations: this.operations,

@@ -1,11 +1,11 @@
 import { pino } from "pino";
-import { optionValues } from "./options/option-values.js";
-import { checkTogether } from "./options/server-options.js";
-import { type RunningServer, startServer } from "./server.js";
-import { memoryStorage } from "./storage/memory-storage.js";
+import { optionValues } from "./options/option-values.ts";
+import { checkTogether } from "./options/server-options.ts";
+import { type RunningServer, startServer } from "./server.ts";
+import { memoryStorage } from "./storage/memory-storage.ts";
 
-export { jobRecordPath, jobRequestPath, parseJobRecord } from "@quorate/common/recipes/job-record";
-export { advanceReportedTime } from "./node/advanced-time.js";
+export { jobRecordPath, jobRequestPath, parseJobRecord } from "#common/recipes/job-record";
+export { advanceReportedTime } from "./node/advanced-time.ts";
 
 /**
  * Starts an in-process server for testing programs that use Quorate. It installs no signal handlers, prints

@@ -1,9 +1,9 @@
 #!/usr/bin/env node
-import "@quorate/common/debugger-signal";
-import "@quorate/common/lost-terminal";
-import "@quorate/common/node-version";
-import { enableCompileCache } from "@quorate/common/compile-cache";
-import { requireDescriptors } from "./process/spare-descriptors.js";
+import "#common/debugger-signal";
+import "#common/lost-terminal";
+import "#common/node-version";
+import { enableCompileCache } from "#common/compile-cache";
+import { requireDescriptors } from "./process/spare-descriptors.ts";
 
 /** Milliseconds from the start until the compile cache is written, so that it covers the first calls too. */
 const CACHE_DELAY_MS = 1_000;
@@ -15,7 +15,7 @@ async function main(): Promise<void> {
   const saveCache = enableCompileCache(process.env);
   // A dynamic import: static ones are all loaded before the first line runs, and signals would go unhandled
   // meanwhile.
-  const { started } = await import("./process/disk-server.js");
+  const { started } = await import("./process/disk-server.ts");
   await started;
   // Not at exit, because a node may never exit in order, and a failed start has compiled little.
   setTimeout(saveCache, CACHE_DELAY_MS).unref();

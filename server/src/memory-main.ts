@@ -1,8 +1,8 @@
 #!/usr/bin/env node
 // The entry point of a server that keeps its state in memory.
-import "@quorate/common/debugger-signal";
-import "@quorate/common/lost-terminal";
-import "@quorate/common/node-version";
+import "#common/debugger-signal";
+import "#common/lost-terminal";
+import "#common/node-version";
 
 // A dynamic import, so that signals are handled while the server loads: see main.ts.
-void import("./process/memory-server.js");
+void import("./process/memory-server.ts");

@@ -1,7 +1,7 @@
-import type { NodeInputs } from "./node/assembly.js";
-import { Node } from "./node/node.js";
-import { CorruptData, UnusableDataDirectory } from "./storage/errors.js";
-import { findOsError } from "./storage/os-error.js";
+import type { NodeInputs } from "./node/assembly.ts";
+import { Node } from "./node/node.ts";
+import { CorruptData, UnusableDataDirectory } from "./storage/errors.ts";
+import { findOsError } from "./storage/os-error.ts";
 
 /**
  * Opens the node from its data directory. Errors other than recognized ones and operating system errors are

@@ -1,8 +1,8 @@
 import { PassThrough } from "node:stream";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { operationBounds } from "./operations/bounds.js";
-import { UnreadResponses } from "./operations/limits/unread-responses.js";
-import { areSlowClientsReading, PIECE_BYTES_MAX, writeInPieces } from "./transport/piecewise-writes.js";
+import { operationBounds } from "./operations/bounds.ts";
+import { UnreadResponses } from "./operations/limits/unread-responses.ts";
+import { areSlowClientsReading, PIECE_BYTES_MAX, writeInPieces } from "./transport/piecewise-writes.ts";
 
 it("a read waits while a slow client reads, and is reported once nearly all clients hang", async () => {
   vi.useFakeTimers();

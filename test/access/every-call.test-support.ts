@@ -4,12 +4,12 @@ import { request as secureRequest } from "node:https";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { DescMethod, DescService } from "@bufbuild/protobuf";
 import { Client, credentials, Metadata, type StatusObject, status } from "@grpc/grpc-js";
-import { hostOf } from "@quorate/common/address";
-import { expectedServer, PeerService } from "@quorate/proto";
-import { Auth, Cluster, Election, KV, Lease, Lock, Maintenance, Watch } from "@quorate/proto/etcd";
-import { protocolCall } from "../../server/src/api/console/protocol-calls.js";
-import { gatewayPathsOf } from "../../server/src/api/etcd/gateway/routes.js";
-import { services } from "../../server/src/api/native/calls.js";
+import { hostOf } from "#common/address";
+import { expectedServer, PeerService } from "#proto";
+import { Auth, Cluster, Election, KV, Lease, Lock, Maintenance, Watch } from "#proto/etcd";
+import { protocolCall } from "../../server/src/api/console/protocol-calls.ts";
+import { gatewayPathsOf } from "../../server/src/api/etcd/gateway/routes.ts";
+import { services } from "../../server/src/api/native/calls.ts";
 
 /** The ports of a node, each as host:port. Those that are left out are not called. */
 export interface Target {

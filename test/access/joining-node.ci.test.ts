@@ -2,11 +2,11 @@ import { randomBytes } from "node:crypto";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { PeerProxy } from "../cluster/peer-proxy.js";
-import { eventually, WAIT_TIMEOUT_MS } from "../eventually.js";
-import { admittedCalls } from "./every-call.test-support.js";
-import { openCalls } from "./open-calls.js";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { PeerProxy } from "../cluster/peer-proxy.ts";
+import { eventually, WAIT_TIMEOUT_MS } from "../eventually.ts";
+import { admittedCalls } from "./every-call.test-support.ts";
+import { openCalls } from "./open-calls.ts";
 
 const portsOf = (cluster, index) => ({
   client: cluster.endpoints[index],

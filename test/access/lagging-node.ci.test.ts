@@ -1,12 +1,12 @@
 import { randomBytes } from "node:crypto";
 import { create } from "@bufbuild/protobuf";
 import { Metadata } from "@grpc/grpc-js";
-import { Consistency, GetRequestSchema, grpcServiceDefinition, KVService } from "@quorate/proto";
-import { etcdServiceDefinition, KV, PutRequestSchema } from "@quorate/proto/etcd";
 import { expect, it } from "vitest";
-import { RawClient } from "../bad-input/raw-client.js";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { eventually, WAIT_TIMEOUT_MS } from "../eventually.js";
+import { Consistency, GetRequestSchema, grpcServiceDefinition, KVService } from "#proto";
+import { etcdServiceDefinition, KV, PutRequestSchema } from "#proto/etcd";
+import { RawClient } from "../bad-input/raw-client.ts";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { eventually, WAIT_TIMEOUT_MS } from "../eventually.ts";
 
 const patient = { session: false, requestTimeoutMs: WAIT_TIMEOUT_MS };
 

@@ -2,10 +2,10 @@ import { readFileSync } from "node:fs";
 import { promisify } from "node:util";
 import { create } from "@bufbuild/protobuf";
 import { Client, credentials } from "@grpc/grpc-js";
-import { ClusterService, grpcServiceDefinition, JoinRequestSchema } from "@quorate/proto";
 import { expect, it } from "vitest";
-import { InitCluster } from "../cluster/init-cluster.js";
-import { eventually } from "../eventually.js";
+import { ClusterService, grpcServiceDefinition, JoinRequestSchema } from "#proto";
+import { InitCluster } from "../cluster/init-cluster.ts";
+import { eventually } from "../eventually.ts";
 
 it("a stranger can neither read nor claim a member whose node has not started yet", async () => {
   await using cluster = await InitCluster.serving();

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { rolldown } from "rolldown";
-import { root } from "../simulator/build/bundle.js";
+import { root } from "../simulator/build/bundle.ts";
 
 /** The program of a caller without credentials. Its variable `TARGET` holds the ports to call, as JSON. */
 export const STRANGER = "test/access/stranger.test-support.ts";

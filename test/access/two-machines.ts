@@ -1,7 +1,7 @@
 import { type ChildProcess, execFile, execFileSync, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { promisify } from "node:util";
-import { STRANGER, standaloneProgram } from "./standalone-program.js";
+import { STRANGER, standaloneProgram } from "./standalone-program.ts";
 
 /** Creates a network namespace without any privilege. */
 const UNSHARE = ["--user", "--map-root-user", "--net"];

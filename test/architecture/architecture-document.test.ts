@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
-import { drawnArrows } from "./drawing.js";
+import { drawnArrows } from "./drawing.ts";
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
 const path = join(root, "server/ARCHITECTURE.md");

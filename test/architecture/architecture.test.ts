@@ -2,11 +2,11 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
-import { arrowViolations } from "./arrows.js";
-import { banViolations } from "./bans.js";
-import { type DeclaredPackages, dependencyViolations } from "./dependencies.js";
-import { skipViolations } from "./skips.js";
-import { readSources, type Violation } from "./source-file.js";
+import { arrowViolations } from "./arrows.ts";
+import { banViolations } from "./bans.ts";
+import { type DeclaredPackages, dependencyViolations } from "./dependencies.ts";
+import { skipViolations } from "./skips.ts";
+import { readSources, type Violation } from "./source-file.ts";
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
 const sources = readSources(root);

@@ -1,7 +1,7 @@
 import { posix } from "node:path";
-import { type Import, importsOf } from "./imports.js";
-import { isTestFile, type SourceFile, type Violation, workspaceOf } from "./source-file.js";
-import { tokenize } from "./tokens.js";
+import { type Import, importsOf } from "./imports.ts";
+import { isTestFile, type SourceFile, type Violation, workspaceOf } from "./source-file.ts";
+import { tokenize } from "./tokens.ts";
 
 /** The workspaces, and which others each may import. */
 export const workspaces: ReadonlyMap<string, readonly string[]> = new Map([

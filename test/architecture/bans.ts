@@ -1,6 +1,6 @@
-import { isPure } from "./arrows.js";
-import { isTestFile, type SourceFile, type Violation } from "./source-file.js";
-import { type Token, tokenize } from "./tokens.js";
+import { isPure } from "./arrows.ts";
+import { isTestFile, type SourceFile, type Violation } from "./source-file.ts";
+import { type Token, tokenize } from "./tokens.ts";
 
 /** Globals that pure code must not use, and what to do instead. */
 const impureNames: ReadonlyMap<string, string> = new Map([

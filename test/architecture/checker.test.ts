@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { arrowViolations } from "./arrows.js";
-import { banViolations } from "./bans.js";
-import { dependencyViolations } from "./dependencies.js";
-import { importsOf } from "./imports.js";
-import { tokenize } from "./tokens.js";
+import { arrowViolations } from "./arrows.ts";
+import { banViolations } from "./bans.ts";
+import { dependencyViolations } from "./dependencies.ts";
+import { importsOf } from "./imports.ts";
+import { tokenize } from "./tokens.ts";
 
 const bans = (path: string, source: string): string[] =>
   banViolations({ path, source }).map(({ message }) => message);

@@ -1,7 +1,7 @@
 import { builtinModules } from "node:module";
-import { importsOf } from "./imports.js";
-import { isTestFile, type SourceFile, type Violation, workspaceOf } from "./source-file.js";
-import { tokenize } from "./tokens.js";
+import { importsOf } from "./imports.ts";
+import { isTestFile, type SourceFile, type Violation, workspaceOf } from "./source-file.ts";
+import { tokenize } from "./tokens.ts";
 
 /**
  * The packages that each workspace declares, by folder. The key "" stands for the development tools of the

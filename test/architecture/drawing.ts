@@ -1,4 +1,4 @@
-import { serverFolders, workspaces } from "./arrows.js";
+import { serverFolders, workspaces } from "./arrows.ts";
 
 /** Folders omitted from the diagram, because nearly all others import them and the edges would clutter it. */
 const undrawn = new Set(["bounds", "api/bounds", "version"]);

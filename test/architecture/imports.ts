@@ -1,4 +1,4 @@
-import type { Token } from "./tokens.js";
+import type { Token } from "./tokens.ts";
 
 /** One import, of any kind. */
 export interface Import {

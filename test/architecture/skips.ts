@@ -1,6 +1,6 @@
-import { optionalTools } from "../ci/optional-tools.js";
-import { covers } from "../ci/verdict.js";
-import type { SourceFile, Violation } from "./source-file.js";
+import { optionalTools } from "../ci/optional-tools.ts";
+import { covers } from "../ci/verdict.ts";
+import type { SourceFile, Violation } from "./source-file.ts";
 
 const LIST = "test/ci/optional-tools.ts";
 /** Matches the constructs that skip tests. */

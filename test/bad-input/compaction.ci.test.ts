@@ -1,7 +1,7 @@
-import { Compacted, op } from "@quorate/sdk";
 import { expect, it } from "vitest";
-import { eventually } from "../eventually.js";
-import { changesNoData, startQuietCluster } from "./unchanged.js";
+import { Compacted, op } from "#sdk";
+import { eventually } from "../eventually.ts";
+import { changesNoData, startQuietCluster } from "./unchanged.ts";
 
 it("get, list and watch reject a compacted revision, and report the oldest readable one", async () => {
   await using cluster = await startQuietCluster({ flags: ["--history-revisions-kept", "100"] });

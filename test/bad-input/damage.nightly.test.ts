@@ -1,11 +1,11 @@
 import { cpSync, existsSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Quorate } from "@quorate/sdk";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from "vitest";
-import { Database } from "../cluster/database.test-support.js";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { runServer, type ServerEnd } from "../cluster/server-run.js";
-import { eventually } from "../eventually.js";
+import type { Quorate } from "#sdk";
+import { Database } from "../cluster/database.test-support.ts";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { runServer, type ServerEnd } from "../cluster/server-run.ts";
+import { eventually } from "../eventually.ts";
 
 /** The first segment of a log that has not been truncated yet. */
 const FIRST_SEGMENT = "000000000001.log";

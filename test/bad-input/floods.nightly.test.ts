@@ -1,10 +1,10 @@
 import { connect, type Socket } from "node:net";
-import type { Quorate } from "@quorate/sdk";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { CertificateFolder } from "../cluster/certificate-folder.js";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { ServerRun } from "../cluster/server-run.js";
-import { eventually, eventuallyPasses } from "../eventually.js";
+import type { Quorate } from "#sdk";
+import { CertificateFolder } from "../cluster/certificate-folder.ts";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { ServerRun } from "../cluster/server-run.ts";
+import { eventually, eventuallyPasses } from "../eventually.ts";
 
 /** The node's open file limit, which is below the number of connections in the flood. */
 const FILES_MAX = 500;

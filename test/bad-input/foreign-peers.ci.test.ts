@@ -3,18 +3,18 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { create } from "@bufbuild/protobuf";
 import { Client, credentials, Metadata } from "@grpc/grpc-js";
+import { afterAll, beforeAll, expect, it } from "vitest";
 import {
   type ExchangeRequest,
   ExchangeRequestSchema,
   type ExchangeResponse,
   grpcServiceDefinition,
   PeerService,
-} from "@quorate/proto";
-import { afterAll, beforeAll, expect, it } from "vitest";
-import type { LocalCluster } from "../cluster/local-cluster.js";
-import { ServerRun, withFlags } from "../cluster/server-run.js";
-import { eventually } from "../eventually.js";
-import { changesNothing, expectHealthy, startQuietCluster } from "./unchanged.js";
+} from "#proto";
+import type { LocalCluster } from "../cluster/local-cluster.ts";
+import { ServerRun, withFlags } from "../cluster/server-run.ts";
+import { eventually } from "../eventually.ts";
+import { changesNothing, expectHealthy, startQuietCluster } from "./unchanged.ts";
 
 let cluster: LocalCluster;
 

@@ -1,10 +1,10 @@
 import { connect as connectTcp } from "node:net";
 import { create } from "@bufbuild/protobuf";
-import { GetRequestSchema, grpcServiceDefinition, KVService } from "@quorate/proto";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import type { LocalCluster } from "../cluster/local-cluster.js";
-import { RawClient } from "./raw-client.js";
-import { changesNothing, expectHealthy, startQuietCluster } from "./unchanged.js";
+import { GetRequestSchema, grpcServiceDefinition, KVService } from "#proto";
+import type { LocalCluster } from "../cluster/local-cluster.ts";
+import { RawClient } from "./raw-client.ts";
+import { changesNothing, expectHealthy, startQuietCluster } from "./unchanged.ts";
 
 const PREFACE = Buffer.from("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
 /** Number of simultaneous connections: more than any real client opens. */

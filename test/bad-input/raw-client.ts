@@ -7,7 +7,7 @@ import {
   type SessionRequest,
   SessionRequestSchema,
   SessionService,
-} from "@quorate/proto";
+} from "#proto";
 
 /** The error of a rejected call, as a generic gRPC client sees it. */
 export class Refusal extends Error {

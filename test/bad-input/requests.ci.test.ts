@@ -1,3 +1,4 @@
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import {
   type ConnectOptions,
   compare,
@@ -9,11 +10,10 @@ import {
   type QuorateError,
   TooLarge,
   type TxnOp,
-} from "@quorate/sdk";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import type { LocalCluster } from "../cluster/local-cluster.js";
-import { withGrowingTimeout } from "../eventually.js";
-import { changesNoData, changesNothing, expectHealthy, startQuietCluster } from "./unchanged.js";
+} from "#sdk";
+import type { LocalCluster } from "../cluster/local-cluster.ts";
+import { withGrowingTimeout } from "../eventually.ts";
+import { changesNoData, changesNothing, expectHealthy, startQuietCluster } from "./unchanged.ts";
 
 /** One byte over the value size limit. */
 const TOO_LONG_VALUE = new Uint8Array(1_572_865);

@@ -1,9 +1,9 @@
 import { cpSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from "vitest";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { runServer, type ServerEnd } from "../cluster/server-run.js";
-import { SmallDisk } from "../cluster/small-disk.js";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { runServer, type ServerEnd } from "../cluster/server-run.ts";
+import { SmallDisk } from "../cluster/small-disk.ts";
 
 let cluster: LocalCluster;
 let dataDir: string;

@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import { create } from "@bufbuild/protobuf";
 import { Metadata } from "@grpc/grpc-js";
+import { afterAll, beforeAll, expect, it } from "vitest";
 import {
   grpcServiceDefinition,
   KeepAliveRequestSchema,
@@ -10,11 +11,10 @@ import {
   PutRequestSchema,
   SessionService,
   Verdict,
-} from "@quorate/proto";
-import { afterAll, beforeAll, expect, it } from "vitest";
-import type { LocalCluster } from "../cluster/local-cluster.js";
-import { RawClient } from "./raw-client.js";
-import { startQuietCluster } from "./unchanged.js";
+} from "#proto";
+import type { LocalCluster } from "../cluster/local-cluster.ts";
+import { RawClient } from "./raw-client.ts";
+import { startQuietCluster } from "./unchanged.ts";
 
 const SECRET = "0123456789abcdef0123456789abcdef";
 const refused = { code: "PERMISSION_DENIED", message: expect.stringContaining("requires its secret") };

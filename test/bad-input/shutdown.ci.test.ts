@@ -1,7 +1,7 @@
-import { connect, type StateChange } from "@quorate/sdk";
 import { expect, it } from "vitest";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { eventually } from "../eventually.js";
+import { connect, type StateChange } from "#sdk";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { eventually } from "../eventually.ts";
 
 /**
  * Milliseconds within which a node must exit regardless of its clients: below any supervisor's stop timeout.

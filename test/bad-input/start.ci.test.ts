@@ -11,10 +11,10 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { runServer, type ServerEnd, ServerRun, withFlags } from "../cluster/server-run.js";
-import { eventually } from "../eventually.js";
-import { expectHealthy } from "./unchanged.js";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { runServer, type ServerEnd, ServerRun, withFlags } from "../cluster/server-run.ts";
+import { eventually } from "../eventually.ts";
+import { expectHealthy } from "./unchanged.ts";
 
 let cluster: LocalCluster;
 let dir: string;

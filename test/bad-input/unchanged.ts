@@ -1,6 +1,6 @@
 import { expect } from "vitest";
-import { LocalCluster, type LocalClusterOptions } from "../cluster/local-cluster.js";
-import { eventually } from "../eventually.js";
+import { LocalCluster, type LocalClusterOptions } from "../cluster/local-cluster.ts";
+import { eventually } from "../eventually.ts";
 
 /**
  * Starts a cluster, and waits until it has committed its member details, limits and history ID. After that,

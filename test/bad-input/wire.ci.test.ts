@@ -1,4 +1,5 @@
 import { create } from "@bufbuild/protobuf";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import {
   AuthService,
   CompareSchema,
@@ -17,11 +18,10 @@ import {
   TimeToLiveRequestSchema,
   TxnOperationSchema,
   TxnRequestSchema,
-} from "@quorate/proto";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import type { LocalCluster } from "../cluster/local-cluster.js";
-import { RawClient, Refusal } from "./raw-client.js";
-import { changesNoData, changesNothing, startQuietCluster } from "./unchanged.js";
+} from "#proto";
+import type { LocalCluster } from "../cluster/local-cluster.ts";
+import { RawClient, Refusal } from "./raw-client.ts";
+import { changesNoData, changesNothing, startQuietCluster } from "./unchanged.ts";
 
 const kv = grpcServiceDefinition(KVService);
 const leases = grpcServiceDefinition(LeaseService);

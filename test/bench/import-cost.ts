@@ -1,8 +1,8 @@
 import { execFileSync } from "node:child_process";
 import { basename } from "node:path";
-import { root } from "../cli/cli-run.js";
-import { median } from "./statistics.js";
-import type { Table } from "./table.js";
+import { root } from "../cli/cli-run.ts";
+import { median } from "./statistics.ts";
+import type { Table } from "./table.ts";
 
 interface Load {
   readonly title: string;

@@ -1,12 +1,12 @@
 import { randomInt } from "node:crypto";
 import { parseArgs } from "node:util";
-import { connect, type Quorate } from "@quorate/sdk";
 import { Etcd3 } from "etcd3";
-import { CertificateFolder, type ClientTls } from "../cluster/certificate-folder.js";
-import { PeerProxy } from "../cluster/peer-proxy.js";
-import { eventually, sleep } from "../eventually.js";
-import { QuorateSystem } from "./systems/quorate.js";
-import { residentBytes } from "./systems/usage.js";
+import { connect, type Quorate } from "#sdk";
+import { CertificateFolder, type ClientTls } from "../cluster/certificate-folder.ts";
+import { PeerProxy } from "../cluster/peer-proxy.ts";
+import { eventually, sleep } from "../eventually.ts";
+import { QuorateSystem } from "./systems/quorate.ts";
+import { residentBytes } from "./systems/usage.ts";
 
 const USAGE = `npm run bench -- leak [--minutes 60]
 Runs three nodes with mutual TLS, revoked certificates and a constant amount of data, while connections,

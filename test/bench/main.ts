@@ -1,15 +1,15 @@
 // Usage: npm run bench -- [checker | count | features | leak | start | storage | turns | document] [options].
 // Every subcommand accepts --help.
-import { benchChecker } from "./checker/checker.js";
-import { compare } from "./comparison/compare.js";
-import { documentResults } from "./comparison/document.js";
-import { benchCount } from "./count/count.js";
-import { benchFeatures } from "./features/features.js";
-import { benchLeak } from "./leak.js";
-import { leaveNothing } from "./leave-nothing.js";
-import { benchStart } from "./start.js";
-import { benchStorage } from "./storage/storage.js";
-import { benchTurns } from "./turns/turns.js";
+import { benchChecker } from "./checker/checker.ts";
+import { compare } from "./comparison/compare.ts";
+import { documentResults } from "./comparison/document.ts";
+import { benchCount } from "./count/count.ts";
+import { benchFeatures } from "./features/features.ts";
+import { benchLeak } from "./leak.ts";
+import { leaveNothing } from "./leave-nothing.ts";
+import { benchStart } from "./start.ts";
+import { benchStorage } from "./storage/storage.ts";
+import { benchTurns } from "./turns/turns.ts";
 
 const benchmarks = new Map<string, (args: string[]) => void | Promise<void>>([
   ["checker", benchChecker],

@@ -3,16 +3,16 @@ import { once } from "node:events";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, dirname, join, resolve } from "node:path";
-import { assignPorts, listenFlags, PORTS_PER_NODE } from "@quorate/common/launcher/node-ports";
-import { root } from "../cli/cli-run.js";
-import { accepts } from "../cluster/local-cluster.js";
-import { sleep } from "../eventually.js";
-import { freePorts } from "../free-ports.js";
-import { median } from "./statistics.js";
-import { installedEtcd } from "./systems/etcd.js";
-import { spawnFollower } from "./systems/follower.js";
-import { endedChildrenSeconds, processorSeconds } from "./systems/usage.js";
-import type { Table } from "./table.js";
+import { assignPorts, listenFlags, PORTS_PER_NODE } from "#common/launcher/node-ports";
+import { root } from "../cli/cli-run.ts";
+import { accepts } from "../cluster/local-cluster.ts";
+import { sleep } from "../eventually.ts";
+import { freePorts } from "../free-ports.ts";
+import { median } from "./statistics.ts";
+import { installedEtcd } from "./systems/etcd.ts";
+import { spawnFollower } from "./systems/follower.ts";
+import { endedChildrenSeconds, processorSeconds } from "./systems/usage.ts";
+import type { Table } from "./table.ts";
 
 const POLL_MS = 4;
 /** How long the first start runs, so that it has founded its cluster and written its compile cache. */

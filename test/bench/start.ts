@@ -1,12 +1,12 @@
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { CLI, root } from "../cli/cli-run.js";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { importCosts } from "./import-cost.js";
-import { nodeStartCosts } from "./node-start.js";
-import { median } from "./statistics.js";
-import { table } from "./table.js";
+import { CLI, root } from "../cli/cli-run.ts";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { importCosts } from "./import-cost.ts";
+import { nodeStartCosts } from "./node-start.ts";
+import { median } from "./statistics.ts";
+import { table } from "./table.ts";
 
 const USAGE = `npm run bench -- start [options]
   --runs 20           starts of each command, in turns; the median is shown

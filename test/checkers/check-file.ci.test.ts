@@ -5,8 +5,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { fileURLToPath } from "node:url";
-import { type CheckRequest, checkFile, type FileCheckOptions, InputError } from "@quorate/jepsen-style";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { type CheckRequest, checkFile, type FileCheckOptions, InputError } from "#checker";
 
 const JEPSEN = fileURLToPath(new URL("../../jepsen-style/dist/main.js", import.meta.url));
 

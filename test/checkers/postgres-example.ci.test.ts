@@ -3,8 +3,8 @@ import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
-import { postgresPrograms } from "../gate/postgres-programs.js";
-import { installQuorate } from "../packages/quorate-package.js";
+import { postgresPrograms } from "../gate/postgres-programs.ts";
+import { installQuorate } from "../packages/quorate-package.ts";
 
 const programs = postgresPrograms();
 const dir = mkdtempSync(join(tmpdir(), "quorate-postgres-example-"));

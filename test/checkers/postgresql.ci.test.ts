@@ -4,11 +4,11 @@ import { chownSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
-import { check, type Isolation, Recorder } from "@quorate/jepsen-style";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { postgresPrograms } from "../gate/postgres-programs.js";
-import { Random } from "../simulator/world/random.js";
-import { PsqlSession, SqlError } from "./psql-session.js";
+import { check, type Isolation, Recorder } from "#checker";
+import { postgresPrograms } from "../gate/postgres-programs.ts";
+import { Random } from "../simulator/world/random.ts";
+import { PsqlSession, SqlError } from "./psql-session.ts";
 
 type Step = readonly [f: "r" | "append", key: number, value: unknown];
 

@@ -1,7 +1,7 @@
-import { check, Recorder, report } from "@quorate/jepsen-style";
 import { expect, it } from "vitest";
-import { Browser, browserProgram } from "../console/browser.js";
-import { eventuallyPasses } from "../eventually.js";
+import { check, Recorder, report } from "#checker";
+import { Browser, browserProgram } from "../console/browser.ts";
+import { eventuallyPasses } from "../eventually.ts";
 
 const program = browserProgram();
 

@@ -2,8 +2,8 @@
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
-import { optionalTools } from "./optional-tools.js";
-import { judge, type Report } from "./verdict.js";
+import { optionalTools } from "./optional-tools.ts";
+import { judge, type Report } from "./verdict.ts";
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
 const { values, positionals } = parseArgs({

@@ -1,19 +1,19 @@
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
-import { TwoMachines } from "../access/two-machines.js";
-import { canDropKill } from "../cli/other-user.js";
-import { hasLess, hasShell, hasTmux } from "../cli/screen.js";
-import { pythonWithGrpc } from "../cluster/python-grpc.js";
-import { SmallDisk } from "../cluster/small-disk.js";
-import { browserProgram } from "../console/browser.js";
-import { hasCompose } from "../deploy/compose-project.js";
-import { hasKubectl, hasSystemdAnalyze } from "../deploy/program.js";
-import { hasGoClient, pythonWithEtcd } from "../etcd/ecosystem/clients/clients.js";
-import { isInstalled } from "../etcd/ecosystem/programs.js";
-import { postgresPrograms } from "../gate/postgres-programs.js";
-import { findEngine } from "../jepsen/engine.js";
-import { proxyProgram } from "../proxies/proxy-programs.js";
-import { FAKETIME } from "../runbooks/needed-tool.js";
+import { TwoMachines } from "../access/two-machines.ts";
+import { canDropKill } from "../cli/other-user.ts";
+import { hasLess, hasShell, hasTmux } from "../cli/screen.ts";
+import { pythonWithGrpc } from "../cluster/python-grpc.ts";
+import { SmallDisk } from "../cluster/small-disk.ts";
+import { browserProgram } from "../console/browser.ts";
+import { hasCompose } from "../deploy/compose-project.ts";
+import { hasKubectl, hasSystemdAnalyze } from "../deploy/program.ts";
+import { hasGoClient, pythonWithEtcd } from "../etcd/ecosystem/clients/clients.ts";
+import { isInstalled } from "../etcd/ecosystem/programs.ts";
+import { postgresPrograms } from "../gate/postgres-programs.ts";
+import { findEngine } from "../jepsen/engine.ts";
+import { proxyProgram } from "../proxies/proxy-programs.ts";
+import { FAKETIME } from "../runbooks/needed-tool.ts";
 
 /** A tool that some tests require but that may not be installed. */
 export interface OptionalTool {

@@ -11,7 +11,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { root } from "../cli/cli-run.js";
+import { root } from "../cli/cli-run.ts";
 
 const inTests = (path) => JSON.stringify(join(root, "test", path));
 

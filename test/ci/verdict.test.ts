@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import type { OptionalTool } from "./optional-tools.js";
-import { judge, type Report, type Verdict } from "./verdict.js";
+import type { OptionalTool } from "./optional-tools.ts";
+import { judge, type Report, type Verdict } from "./verdict.ts";
 
 const tools: readonly OptionalTool[] = [
   { name: "helm", isPresent: () => false, tests: [{ path: "test/helm.test.ts", title: "renders" }] },

@@ -1,4 +1,4 @@
-import type { OptionalTool, Tests } from "./optional-tools.js";
+import type { OptionalTool, Tests } from "./optional-tools.ts";
 
 /** The fields of a Vitest JSON report that are checked. */
 export interface Report {

@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { cli } from "./cli-run.js";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { cli } from "./cli-run.ts";
 
 let cluster: LocalCluster;
 let token: string;

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { startQuietCluster } from "../bad-input/unchanged.js";
-import { eventually, eventuallyPasses, withGrowingTimeout } from "../eventually.js";
-import { cli } from "./cli-run.js";
+import { startQuietCluster } from "../bad-input/unchanged.ts";
+import { eventually, eventuallyPasses, withGrowingTimeout } from "../eventually.ts";
+import { cli } from "./cli-run.ts";
 
 interface StatusJson {
   readonly nodes: readonly {

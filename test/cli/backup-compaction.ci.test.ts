@@ -4,11 +4,11 @@ import { once } from "node:events";
 import type { Readable } from "node:stream";
 import { buffer, text } from "node:stream/consumers";
 import { gunzipSync } from "node:zlib";
-import { op, type Quorate, SpaceExceeded } from "@quorate/sdk";
 import { expect, it } from "vitest";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { eventually, sleep } from "../eventually.js";
-import { CLI } from "./cli-run.js";
+import { op, type Quorate, SpaceExceeded } from "#sdk";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { eventually, sleep } from "../eventually.ts";
+import { CLI } from "./cli-run.ts";
 
 /** Enough keys for several pages, and enough data to fill an unread pipe. */
 const KEYS = 4_000;

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { cli } from "./cli-run.js";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { cli } from "./cli-run.ts";
 
 /** More than `backup create` holds in memory at once. */
 const LEASES = 5_001;

@@ -1,9 +1,9 @@
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { TcpProxy } from "@quorate/testing/network";
 import { expect, it } from "vitest";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { cli } from "./cli-run.js";
+import { TcpProxy } from "#testing/network";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { cli } from "./cli-run.ts";
 
 /** More keys than fit in the in-flight transactions, or in a store of 1 MiB. */
 const KEYS = 3_000;

@@ -3,11 +3,11 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, w
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
-import { PermissionDenied, type Quorate, Unauthenticated } from "@quorate/sdk";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { eventually } from "../eventually.js";
-import { type CliEnd, cli } from "./cli-run.js";
+import { PermissionDenied, type Quorate, Unauthenticated } from "#sdk";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { eventually } from "../eventually.ts";
+import { type CliEnd, cli } from "./cli-run.ts";
 
 let secured: LocalCluster;
 let root: Quorate;

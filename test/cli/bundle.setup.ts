@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { rmSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import type { TestProject } from "vitest/node";
-import { archiveFolder } from "../packages/quorate-package.js";
+import { archiveFolder } from "../packages/quorate-package.ts";
 
 declare module "vitest" {
   interface ProvidedContext {

@@ -13,7 +13,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { type CliEnd, cli } from "./cli-run.js";
+import { type CliEnd, cli } from "./cli-run.ts";
 
 let dir: string;
 

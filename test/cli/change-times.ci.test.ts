@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { timeAfterAllChanges } from "../cluster/time-after-changes.js";
-import { eventually } from "../eventually.js";
-import { cli } from "./cli-run.js";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { timeAfterAllChanges } from "../cluster/time-after-changes.ts";
+import { eventually } from "../eventually.ts";
+import { cli } from "./cli-run.ts";
 
 const iso = (timeMs: number) => new Date(timeMs).toISOString();
 

@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { waitForReadiness } from "../cluster/readiness.js";
-import { ServerRun, withFlags } from "../cluster/server-run.js";
-import { cli } from "./cli-run.js";
-import { onFastMachine } from "./doctor-report.js";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { waitForReadiness } from "../cluster/readiness.ts";
+import { ServerRun, withFlags } from "../cluster/server-run.ts";
+import { cli } from "./cli-run.ts";
+import { onFastMachine } from "./doctor-report.ts";
 
 it("doctor repeats the log's warning about an open port as a note, but only to administrators", async () => {
   await using cluster = await LocalCluster.start({ nodes: 1, defaultTimeouts: true });

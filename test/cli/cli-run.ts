@@ -3,11 +3,11 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Readable, Writable } from "node:stream";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import type * as Authority from "../../cli/src/commands/cert/authority.js";
-import type { runCli } from "../../cli/src/program.js";
-import type { memoryTerminal } from "../../cli/test-support/memory-terminal.js";
-import { commandTimeoutsFor } from "../cluster/long-timeouts.js";
-import { eventually } from "../eventually.js";
+import type * as Authority from "../../cli/src/commands/cert/authority.ts";
+import type { runCli } from "../../cli/src/program.ts";
+import type { memoryTerminal } from "../../cli/test-support/memory-terminal.ts";
+import { commandTimeoutsFor } from "../cluster/long-timeouts.ts";
+import { eventually } from "../eventually.ts";
 
 /** The repository root. Works from both test/cli and its compiled copy. */
 export const root = fileURLToPath(

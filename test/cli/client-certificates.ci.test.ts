@@ -1,14 +1,14 @@
 import { execFileSync } from "node:child_process";
 import { rmSync, writeFileSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
-import { authorityExpiry, certificatesOf, expiryOf } from "@quorate/common/certificate-expiry";
-import type { ConnectOptions, TlsOptions } from "@quorate/sdk";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { CertificateFolder } from "../cluster/certificate-folder.js";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { eventually, sleep, withGrowingTimeout } from "../eventually.js";
-import { expectWarnings } from "../warnings.js";
-import { CliProcess, certificateIssuer, cli } from "./cli-run.js";
+import { authorityExpiry, certificatesOf, expiryOf } from "#common/certificate-expiry";
+import type { ConnectOptions, TlsOptions } from "#sdk";
+import { CertificateFolder } from "../cluster/certificate-folder.ts";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { eventually, sleep, withGrowingTimeout } from "../eventually.ts";
+import { expectWarnings } from "../warnings.ts";
+import { CliProcess, certificateIssuer, cli } from "./cli-run.ts";
 
 const { issue, makeAuthority } = await certificateIssuer();
 type Issued = Awaited<ReturnType<typeof issue>>;

@@ -1,8 +1,8 @@
 import { PassThrough } from "node:stream";
 import { expect, it } from "vitest";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { eventually, withGrowingTimeout } from "../eventually.js";
-import { CliProcess } from "./cli-run.js";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { eventually, withGrowingTimeout } from "../eventually.ts";
+import { CliProcess } from "./cli-run.ts";
 
 it("a publication fails at --timeout when the cluster stops after the client has connected", () =>
   withGrowingTimeout(async (ms) => {

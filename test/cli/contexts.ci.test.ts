@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type handleUnaryCall, Metadata, Server, ServerCredentials, status } from "@grpc/grpc-js";
+import { afterAll, beforeAll, expect, it } from "vitest";
 import {
   ClusterService,
   type GetRequest,
@@ -11,9 +12,8 @@ import {
   type MembersRequest,
   type MembersResponse,
   metadataNames,
-} from "@quorate/proto";
-import { afterAll, beforeAll, expect, it } from "vitest";
-import { cli } from "./cli-run.js";
+} from "#proto";
+import { cli } from "./cli-run.ts";
 
 /** A server that rejects every request, and records the tokens it receives. */
 class Listener {

@@ -1,7 +1,7 @@
-import type { Quorate } from "@quorate/sdk";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { cli } from "./cli-run.js";
+import type { Quorate } from "#sdk";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { cli } from "./cli-run.ts";
 
 const hostile = "x\u001b]0;title\u0007\u001b[8m\u009b2J\r";
 let cluster: LocalCluster;

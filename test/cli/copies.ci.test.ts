@@ -2,17 +2,17 @@
 import { globSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { Quorate } from "@quorate/sdk";
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from "vitest";
-import { call } from "../../server/console/api/request.js";
-import { exported } from "../../server/console/keys/export-keys.js";
-import { exportedKeys } from "../../server/console/keys/exported-key.js";
-import { planImport, write } from "../../server/console/keys/import-plan.js";
-import { recreate, restoreVersion } from "../../server/console/keys/save.js";
-import { copy, subtreeAt } from "../../server/console/keys/subtree-copy.js";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { eventually } from "../eventually.js";
-import { cli } from "./cli-run.js";
+import type { Quorate } from "#sdk";
+import { call } from "../../server/console/api/request.ts";
+import { exported } from "../../server/console/keys/export-keys.tsx";
+import { exportedKeys } from "../../server/console/keys/exported-key.ts";
+import { planImport, write } from "../../server/console/keys/import-plan.ts";
+import { recreate, restoreVersion } from "../../server/console/keys/save.ts";
+import { copy, subtreeAt } from "../../server/console/keys/subtree-copy.ts";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { eventually } from "../eventually.ts";
+import { cli } from "./cli-run.ts";
 
 const TTL_MS = 3_600_000;
 

@@ -1,10 +1,10 @@
 import { once } from "node:events";
 import { hostname } from "node:os";
-import { JobFailed } from "@quorate/sdk";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { eventually, sleep } from "../eventually.js";
-import { CliProcess, cli } from "./cli-run.js";
+import { JobFailed } from "#sdk";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { eventually, sleep } from "../eventually.ts";
+import { CliProcess, cli } from "./cli-run.ts";
 
 const NEVER_SOON = "0 3 29 2 *";
 

@@ -2,11 +2,11 @@ import { randomBytes } from "node:crypto";
 import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { op, type Quorate } from "@quorate/sdk";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { eventually, eventuallyPasses } from "../eventually.js";
-import { CLI, type CliEnd, type CliOptions, CliProcess, cli, cliProcess } from "./cli-run.js";
+import { op, type Quorate } from "#sdk";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { eventually, eventuallyPasses } from "../eventually.ts";
+import { CLI, type CliEnd, type CliOptions, CliProcess, cli, cliProcess } from "./cli-run.ts";
 
 let cluster: LocalCluster;
 /** An SDK client for setup and verification. */

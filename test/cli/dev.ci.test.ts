@@ -5,9 +5,9 @@ import { createServer, type Server } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { eventually } from "../eventually.js";
-import { areOwnPorts, unusedPort } from "../free-ports.js";
-import { CliProcess, cli } from "./cli-run.js";
+import { eventually } from "../eventually.ts";
+import { areOwnPorts, unusedPort } from "../free-ports.ts";
+import { CliProcess, cli } from "./cli-run.ts";
 
 let dir: string;
 let port: number;

@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
-import { sleep } from "../eventually.js";
+import { sleep } from "../eventually.ts";
 
 /** Enough connections to fill the accept backlog. */
 const CONNECTIONS = 8;

@@ -1,10 +1,10 @@
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
-import type { Quorate } from "@quorate/sdk";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { isInstalled } from "../etcd/ecosystem/programs.js";
-import { cli } from "./cli-run.js";
+import type { Quorate } from "#sdk";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { isInstalled } from "../etcd/ecosystem/programs.ts";
+import { cli } from "./cli-run.ts";
 
 describe.runIf(isInstalled("etcdctl"))("the same words in etcdctl and quorate", () => {
   let cluster: LocalCluster;

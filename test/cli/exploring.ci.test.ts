@@ -1,9 +1,9 @@
 import { hostname } from "node:os";
-import type { Quorate } from "@quorate/sdk";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { timeAfterAllChanges } from "../cluster/time-after-changes.js";
-import { cli } from "./cli-run.js";
+import type { Quorate } from "#sdk";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { timeAfterAllChanges } from "../cluster/time-after-changes.ts";
+import { cli } from "./cli-run.ts";
 
 let cluster: LocalCluster;
 let quorate: Quorate;

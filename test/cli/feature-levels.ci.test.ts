@@ -1,7 +1,7 @@
-import { NEWEST_LEVEL } from "@quorate/common/feature-levels";
 import { expect, it } from "vitest";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { cli } from "./cli-run.js";
+import { NEWEST_LEVEL } from "#common/feature-levels";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { cli } from "./cli-run.ts";
 
 it("reports the cluster's feature level, ignoring a learner that has not joined", async () => {
   await using cluster = await LocalCluster.start({ nodes: 1 });

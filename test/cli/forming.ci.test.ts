@@ -1,8 +1,8 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
 import { expect, it, onTestFinished } from "vitest";
-import { InitCluster } from "../cluster/init-cluster.js";
-import { eventuallyPasses } from "../eventually.js";
+import { InitCluster } from "../cluster/init-cluster.ts";
+import { eventuallyPasses } from "../eventually.ts";
 
 /** The findings of `doctor` as texts, by the number of their node's host. */
 async function diagnosis(cluster: InitCluster): Promise<Record<string, string>> {

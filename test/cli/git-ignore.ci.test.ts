@@ -3,8 +3,8 @@ import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, write
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { CliProcess, cli, cliProcess } from "./cli-run.js";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { CliProcess, cli, cliProcess } from "./cli-run.ts";
 
 let cluster: LocalCluster;
 beforeAll(async () => {

@@ -1,10 +1,10 @@
 import { PassThrough } from "node:stream";
-import type { Quorate } from "@quorate/sdk";
-import { TcpProxy } from "@quorate/testing/network";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { eventually } from "../eventually.js";
-import { CliProcess, cli } from "./cli-run.js";
+import type { Quorate } from "#sdk";
+import { TcpProxy } from "#testing/network";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { eventually } from "../eventually.ts";
+import { CliProcess, cli } from "./cli-run.ts";
 
 const BATCH_KEYS = 128;
 

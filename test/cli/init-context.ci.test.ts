@@ -1,10 +1,10 @@
 import { chmodSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
-import { InitCluster } from "../cluster/init-cluster.js";
-import type { ServerRun } from "../cluster/server-run.js";
-import { eventuallyPasses } from "../eventually.js";
-import { cli } from "./cli-run.js";
+import { InitCluster } from "../cluster/init-cluster.ts";
+import type { ServerRun } from "../cluster/server-run.ts";
+import { eventuallyPasses } from "../eventually.ts";
+import { cli } from "./cli-run.ts";
 
 let cluster: InitCluster;
 let node: ServerRun;

@@ -2,7 +2,7 @@ import { appendFileSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { cli } from "./cli-run.js";
+import { cli } from "./cli-run.ts";
 
 let folder: string;
 const path = (name: string): string => join(folder, name);

@@ -3,13 +3,13 @@ import { once } from "node:events";
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { Quorate } from "@quorate/sdk";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { isInstalled } from "../etcd/ecosystem/programs.js";
-import { eventually, sleep } from "../eventually.js";
-import { CLI, isAlive } from "./cli-run.js";
-import { AS_NOBODY, canDropKill, WITHOUT_KILL } from "./other-user.js";
+import type { Quorate } from "#sdk";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { isInstalled } from "../etcd/ecosystem/programs.ts";
+import { eventually, sleep } from "../eventually.ts";
+import { CLI, isAlive } from "./cli-run.ts";
+import { AS_NOBODY, canDropKill, WITHOUT_KILL } from "./other-user.ts";
 
 // A job gets what a shell would give it.
 

@@ -1,10 +1,10 @@
 import { fork } from "node:child_process";
 import { dirname, join } from "node:path";
-import { TcpProxy } from "@quorate/testing/network";
 import { expect, it } from "vitest";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { eventually, sleep } from "../eventually.js";
-import { CLI, CliProcess, isAlive } from "./cli-run.js";
+import { TcpProxy } from "#testing/network";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { eventually, sleep } from "../eventually.ts";
+import { CLI, CliProcess, isAlive } from "./cli-run.ts";
 
 // Every command that runs a job ends it before its successor can start, without any option for that.
 

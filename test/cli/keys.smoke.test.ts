@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { startQuietCluster } from "../bad-input/unchanged.js";
-import type { LocalCluster } from "../cluster/local-cluster.js";
-import { type CliEnd, type CliOptions, CliProcess, cli } from "./cli-run.js";
+import { startQuietCluster } from "../bad-input/unchanged.ts";
+import type { LocalCluster } from "../cluster/local-cluster.ts";
+import { type CliEnd, type CliOptions, CliProcess, cli } from "./cli-run.ts";
 
 let cluster: LocalCluster;
 

@@ -2,9 +2,9 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { cli } from "./cli-run.js";
-import { hasTmux, Screen } from "./screen.js";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { cli } from "./cli-run.ts";
+import { hasTmux, Screen } from "./screen.ts";
 
 const secret = "correct horse";
 /** On a busy machine, hashing a password takes seconds. */

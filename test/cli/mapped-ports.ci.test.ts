@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { eventually } from "../eventually.js";
-import { cli } from "./cli-run.js";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { eventually } from "../eventually.ts";
+import { cli } from "./cli-run.ts";
 
 it("does not confuse a member with a different node that responds at its advertised address", async () => {
   // In every container of compose.yaml, q1's advertised address points to that container's own node.

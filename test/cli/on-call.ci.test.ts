@@ -1,13 +1,13 @@
 import { readFileSync } from "node:fs";
 import { hostname } from "node:os";
-import { compare, connect, type Lock, op, type Quorate } from "@quorate/sdk";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { InitCluster } from "../cluster/init-cluster.js";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { longClientTimeouts } from "../cluster/long-timeouts.js";
-import { eventually, eventuallyPasses } from "../eventually.js";
-import { unusedPort } from "../free-ports.js";
-import { cli } from "./cli-run.js";
+import { compare, connect, type Lock, op, type Quorate } from "#sdk";
+import { InitCluster } from "../cluster/init-cluster.ts";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { longClientTimeouts } from "../cluster/long-timeouts.ts";
+import { eventually, eventuallyPasses } from "../eventually.ts";
+import { unusedPort } from "../free-ports.ts";
+import { cli } from "./cli-run.ts";
 
 describe("after a restart of all nodes of a cluster from init", () => {
   const stack = new AsyncDisposableStack();

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { eventually } from "../eventually.js";
-import { cli } from "./cli-run.js";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { eventually } from "../eventually.ts";
+import { cli } from "./cli-run.ts";
 
 /** Nothing listens on these ports, as if the endpoints were meant for another network. */
 const elsewhere = (name) => ["--client-advertise", `127.0.0.1:${name.slice(1)}`];

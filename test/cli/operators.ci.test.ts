@@ -1,11 +1,11 @@
 import { once } from "node:events";
-import type { Quorate } from "@quorate/sdk";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { eventually, eventuallyPasses } from "../eventually.js";
-import { CliProcess, cli } from "./cli-run.js";
-import { onFastMachine } from "./doctor-report.js";
-import { hasTmux, Screen } from "./screen.js";
+import type { Quorate } from "#sdk";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { eventually, eventuallyPasses } from "../eventually.ts";
+import { CliProcess, cli } from "./cli-run.ts";
+import { onFastMachine } from "./doctor-report.ts";
+import { hasTmux, Screen } from "./screen.ts";
 
 let cluster: LocalCluster;
 let client: Quorate;

@@ -5,9 +5,9 @@ import { type AddressInfo, createServer, type Socket } from "node:net";
 import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { eventually } from "../eventually.js";
-import { CLI, CliProcess, cli } from "./cli-run.js";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { eventually } from "../eventually.ts";
+import { CLI, CliProcess, cli } from "./cli-run.ts";
 
 let cluster: LocalCluster;
 

@@ -1,11 +1,11 @@
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { constants, tmpdir } from "node:os";
 import { join } from "node:path";
-import type { Quorate } from "@quorate/sdk";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from "vitest";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { eventually } from "../eventually.js";
-import { type CliEnd, CliProcess, cli, isAlive, root } from "./cli-run.js";
+import type { Quorate } from "#sdk";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { eventually } from "../eventually.ts";
+import { type CliEnd, CliProcess, cli, isAlive, root } from "./cli-run.ts";
 
 /** A TTL that a test can wait out, and that a busy machine still renews in time. */
 const SHORT_TTL = "4s";

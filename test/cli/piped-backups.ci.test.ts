@@ -3,8 +3,8 @@ import { mkdirSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { PassThrough } from "node:stream";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { CliProcess, cli, cliProcess } from "./cli-run.js";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { CliProcess, cli, cliProcess } from "./cli-run.ts";
 
 let source: LocalCluster;
 const saved = (kind) => join(source.dir, kind);
@@ -67,7 +67,7 @@ it.each([
 it("snapshot verify needs less memory than the state has", async () => {
   await using cluster = await LocalCluster.start({ nodes: 1 });
   await using client = await cluster.connect();
-  const { op } = await import("@quorate/sdk");
+  const { op } = await import("#sdk");
   for (let batch = 0; batch < 600; batch++) {
     const then = Array.from({ length: 128 }, (_, at) => op.put(`/small/${batch}/${at}`, "x".repeat(900)));
     await client.txn({ then });

@@ -1,11 +1,11 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { connect } from "@quorate/sdk";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { eventually } from "../eventually.js";
-import { cli } from "./cli-run.js";
+import { connect } from "#sdk";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { eventually } from "../eventually.ts";
+import { cli } from "./cli-run.ts";
 
 let cluster: LocalCluster;
 let folder: string;

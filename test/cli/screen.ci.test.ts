@@ -2,10 +2,10 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "no
 import { constants, tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { eventually } from "../eventually.js";
-import { cli } from "./cli-run.js";
-import { hasLess, hasShell, hasTmux, Screen, shells } from "./screen.js";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { eventually } from "../eventually.ts";
+import { cli } from "./cli-run.ts";
+import { hasLess, hasShell, hasTmux, Screen, shells } from "./screen.ts";
 
 let cluster: LocalCluster;
 let env: Record<string, string>;

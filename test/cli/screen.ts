@@ -2,8 +2,8 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
-import { eventually, eventuallyPasses } from "../eventually.js";
-import { installCommand } from "./cli-run.js";
+import { eventually, eventuallyPasses } from "../eventually.ts";
+import { installCommand } from "./cli-run.ts";
 
 /** Whether tmux, which these tests use as their terminal, is installed. */
 export const hasTmux = spawnSync("tmux", ["-V"], { stdio: "ignore" }).status === 0;

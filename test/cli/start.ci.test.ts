@@ -5,10 +5,10 @@ import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { promisify } from "node:util";
 import { create } from "@bufbuild/protobuf";
-import { GetResponseSchema, grpcServiceDefinition, KVService } from "@quorate/proto";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { SERVER } from "../cluster/server-run.js";
-import { CLI, type CliEnd, cliProcess } from "./cli-run.js";
+import { GetResponseSchema, grpcServiceDefinition, KVService } from "#proto";
+import { SERVER } from "../cluster/server-run.ts";
+import { CLI, type CliEnd, cliProcess } from "./cli-run.ts";
 
 /** A minimal server for `get`. It records connections and requests, and returns "x" for every key. */
 let node: Http2Server;

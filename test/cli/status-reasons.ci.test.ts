@@ -1,10 +1,10 @@
-import { TcpProxy } from "@quorate/testing/network";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { CertificateFolder } from "../cluster/certificate-folder.js";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { eventually, withGrowingTimeout } from "../eventually.js";
-import { type CliOptions, cli, cliProcess } from "./cli-run.js";
-import { droppingPort } from "./dropping-port.js";
+import { TcpProxy } from "#testing/network";
+import { CertificateFolder } from "../cluster/certificate-folder.ts";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { eventually, withGrowingTimeout } from "../eventually.ts";
+import { type CliOptions, cli, cliProcess } from "./cli-run.ts";
+import { droppingPort } from "./dropping-port.ts";
 
 let certificates: CertificateFolder;
 let others: CertificateFolder;

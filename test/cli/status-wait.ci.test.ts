@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { cli } from "./cli-run.js";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { cli } from "./cli-run.ts";
 
 it("status --wait waits for a node that does not listen yet, and exits with 3 when the time is up", async () => {
   await using cluster = await LocalCluster.start({ nodes: 1 });

@@ -1,11 +1,11 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { jobRecordPath, jobRecordText } from "@quorate/common/recipes/job-record";
-import type { Quorate } from "@quorate/sdk";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { cli } from "./cli-run.js";
+import { jobRecordPath, jobRecordText } from "#common/recipes/job-record";
+import type { Quorate } from "#sdk";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { cli } from "./cli-run.ts";
 
 let cluster: LocalCluster;
 let client: Quorate;

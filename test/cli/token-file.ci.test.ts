@@ -1,10 +1,10 @@
 import { execFileSync } from "node:child_process";
 import { writeFile } from "node:fs/promises";
 import { expect, it } from "vitest";
-import { CertificateFolder } from "../cluster/certificate-folder.js";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { sleep } from "../eventually.js";
-import { CliProcess, cliProcess } from "./cli-run.js";
+import { CertificateFolder } from "../cluster/certificate-folder.ts";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { sleep } from "../eventually.ts";
+import { CliProcess, cliProcess } from "./cli-run.ts";
 
 const TTL_MS = 6_000;
 

@@ -1,8 +1,8 @@
-import { TcpProxy } from "@quorate/testing/network";
 import { expect, it } from "vitest";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { withGrowingTimeout } from "../eventually.js";
-import { cli } from "./cli-run.js";
+import { TcpProxy } from "#testing/network";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { withGrowingTimeout } from "../eventually.ts";
+import { cli } from "./cli-run.ts";
 
 /** Forwards connections to a node. Once a client has sent `last`, requests arrive but responses are lost. */
 async function silencingProxy(port: number, last: string): Promise<TcpProxy> {

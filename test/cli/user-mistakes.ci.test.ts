@@ -3,11 +3,11 @@ import { randomBytes } from "node:crypto";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { Quorate } from "@quorate/sdk";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { eventually } from "../eventually.js";
-import { CLI, type CliEnd, CliProcess, cli } from "./cli-run.js";
+import type { Quorate } from "#sdk";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { eventually } from "../eventually.ts";
+import { CLI, type CliEnd, CliProcess, cli } from "./cli-run.ts";
 
 // Tests of typos, and of scripts that continue after a failure. They must not lose or change data, or produce
 // misleading output.

@@ -3,11 +3,11 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "no
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { promisify } from "node:util";
-import { connect } from "@quorate/sdk";
-import { startCluster } from "@quorate/testing";
 import { afterAll, expect, it, onTestFinished } from "vitest";
-import { eventually } from "../eventually.js";
-import { root } from "./cli-run.js";
+import { connect } from "#sdk";
+import { startCluster } from "#testing";
+import { eventually } from "../eventually.ts";
+import { root } from "./cli-run.ts";
 
 // These tests imitate Windows; they do not run on it.
 

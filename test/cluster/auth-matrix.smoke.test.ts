@@ -1,5 +1,6 @@
 import { create, type DescMessage, type MessageInitShape } from "@bufbuild/protobuf";
 import { Metadata } from "@grpc/grpc-js";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import {
   AuthService,
   ClusterService,
@@ -12,12 +13,11 @@ import {
   SpaceService,
   TxnOperationSchema,
   WatchService,
-} from "@quorate/proto";
-import type { Quorate } from "@quorate/sdk";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { RawClient, Refusal } from "../bad-input/raw-client.js";
-import { sleep, WAIT_TIMEOUT_MS } from "../eventually.js";
-import { LocalCluster } from "./local-cluster.js";
+} from "#proto";
+import type { Quorate } from "#sdk";
+import { RawClient, Refusal } from "../bad-input/raw-client.ts";
+import { sleep, WAIT_TIMEOUT_MS } from "../eventually.ts";
+import { LocalCluster } from "./local-cluster.ts";
 
 /** The callers: anonymous, with a forged or expired token, and users with and without permissions on "/a". */
 const callers = ["nobody", "forger", "expired", "other", "reader", "writer", "administrator"] as const;

@@ -1,11 +1,11 @@
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { compare, op, PermissionDenied, type Quorate, SpaceExceeded, Unauthenticated } from "@quorate/sdk";
 import { expect, it } from "vitest";
-import { eventually, withGrowingTimeout } from "../eventually.js";
-import { allowWarnings } from "../warnings.js";
-import { LocalCluster } from "./local-cluster.js";
+import { compare, op, PermissionDenied, type Quorate, SpaceExceeded, Unauthenticated } from "#sdk";
+import { eventually, withGrowingTimeout } from "../eventually.ts";
+import { allowWarnings } from "../warnings.ts";
+import { LocalCluster } from "./local-cluster.ts";
 
 /** Options for a client that makes no background requests. */
 const single = { session: false, followLeader: false } as const;

@@ -2,10 +2,10 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { cli } from "../cli/cli-run.js";
-import { eventually, eventuallyPasses } from "../eventually.js";
-import { LocalCluster } from "./local-cluster.js";
-import { SmallDisk } from "./small-disk.js";
+import { cli } from "../cli/cli-run.ts";
+import { eventually, eventuallyPasses } from "../eventually.ts";
+import { LocalCluster } from "./local-cluster.ts";
+import { SmallDisk } from "./small-disk.ts";
 
 let folder: string;
 

@@ -5,7 +5,7 @@ import {
   type WatchReply,
   type WatchRequest,
   WatchService,
-} from "@quorate/proto";
+} from "#proto";
 
 const method = grpcServiceDefinition(WatchService).watch;
 

@@ -1,7 +1,7 @@
 import type { Worker } from "node:worker_threads";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { eventually, sleep } from "../eventually.js";
-import { LocalCluster } from "./local-cluster.js";
+import { eventually, sleep } from "../eventually.ts";
+import { LocalCluster } from "./local-cluster.ts";
 
 const TTL_MS = 1_000;
 const BUSY_MS = 2.5 * TTL_MS;

@@ -1,7 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { cli } from "../cli/cli-run.js";
+import { cli } from "../cli/cli-run.ts";
 
 /** The certificates that a client presents and trusts. */
 export interface ClientTls {

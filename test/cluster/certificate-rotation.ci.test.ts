@@ -1,9 +1,9 @@
 import { appendFileSync, copyFileSync } from "node:fs";
-import { connect, type Quorate } from "@quorate/sdk";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { eventually, sleep } from "../eventually.js";
-import { CertificateFolder, type ClientTls } from "./certificate-folder.js";
-import { LocalCluster } from "./local-cluster.js";
+import { connect, type Quorate } from "#sdk";
+import { eventually, sleep } from "../eventually.ts";
+import { CertificateFolder, type ClientTls } from "./certificate-folder.ts";
+import { LocalCluster } from "./local-cluster.ts";
 
 const nodes = ["n1", "n2", "n3"];
 const authorities = ["ca.crt", "peer-ca.crt"];

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { LocalCluster } from "./local-cluster.js";
+import { LocalCluster } from "./local-cluster.ts";
 
 it("a session's process info is truncated, survives a restart, and is visible to its user and administrators", async () => {
   await using cluster = await LocalCluster.start({ nodes: 1 });

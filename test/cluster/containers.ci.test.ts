@@ -1,14 +1,14 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { create } from "@bufbuild/protobuf";
-import { AuthService, EnableRequestSchema, grpcServiceDefinition } from "@quorate/proto";
 import { expect, it } from "vitest";
-import { RawClient } from "../bad-input/raw-client.js";
-import { cli } from "../cli/cli-run.js";
-import { eventually, eventuallyPasses } from "../eventually.js";
-import { LocalCluster } from "./local-cluster.js";
-import { waitForReadiness } from "./readiness.js";
-import { runServer, ServerRun, withFlags } from "./server-run.js";
+import { AuthService, EnableRequestSchema, grpcServiceDefinition } from "#proto";
+import { RawClient } from "../bad-input/raw-client.ts";
+import { cli } from "../cli/cli-run.ts";
+import { eventually, eventuallyPasses } from "../eventually.ts";
+import { LocalCluster } from "./local-cluster.ts";
+import { waitForReadiness } from "./readiness.ts";
+import { runServer, ServerRun, withFlags } from "./server-run.ts";
 
 const run = (cluster: LocalCluster, ...args: string[]) =>
   cli([...args, "--endpoints", cluster.endpoints.join()]);

@@ -1,12 +1,12 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { connect } from "@quorate/sdk";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { startInProcess } from "../../server/src/in-process.js";
-import { operationBounds } from "../../server/src/operations/bounds.js";
-import type { RunningServer } from "../../server/src/server.js";
-import { freePorts } from "../free-ports.js";
+import { connect } from "#sdk";
+import { startInProcess } from "../../server/src/in-process.ts";
+import { operationBounds } from "../../server/src/operations/bounds.ts";
+import type { RunningServer } from "../../server/src/server.ts";
+import { freePorts } from "../free-ports.ts";
 
 let dir: string;
 let server: RunningServer;

@@ -14,10 +14,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { beforeEach, describe, expect, it } from "vitest";
-import { cli } from "../cli/cli-run.js";
-import { eventually } from "../eventually.js";
-import { LocalCluster } from "./local-cluster.js";
-import { SmallDisk } from "./small-disk.js";
+import { cli } from "../cli/cli-run.ts";
+import { eventually } from "../eventually.ts";
+import { LocalCluster } from "./local-cluster.ts";
+import { SmallDisk } from "./small-disk.ts";
 
 const MiB = 2 ** 20;
 const env = { QUORATE_BACKUP_DIR: undefined };

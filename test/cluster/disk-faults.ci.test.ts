@@ -2,12 +2,12 @@ import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import { cli } from "../cli/cli-run.js";
-import { EtcdClient } from "../etcd/etcd-client.js";
-import { eventually, sleep, WAIT_TIMEOUT_MS } from "../eventually.js";
-import { Database } from "./database.test-support.js";
-import { FaultyDisk } from "./faulty-disk.js";
-import { LocalCluster } from "./local-cluster.js";
+import { cli } from "../cli/cli-run.ts";
+import { EtcdClient } from "../etcd/etcd-client.ts";
+import { eventually, sleep, WAIT_TIMEOUT_MS } from "../eventually.ts";
+import { Database } from "./database.test-support.ts";
+import { FaultyDisk } from "./faulty-disk.ts";
+import { LocalCluster } from "./local-cluster.ts";
 
 const LARGE = new Uint8Array(2 ** 20);
 const CLIENT = { session: false, requestTimeoutMs: WAIT_TIMEOUT_MS } as const;

@@ -1,7 +1,7 @@
-import { SpaceExceeded } from "@quorate/sdk";
 import { expect, it } from "vitest";
-import { eventually, eventuallyPasses } from "../eventually.js";
-import { LocalCluster } from "./local-cluster.js";
+import { SpaceExceeded } from "#sdk";
+import { eventually, eventuallyPasses } from "../eventually.ts";
+import { LocalCluster } from "./local-cluster.ts";
 
 /** Requires more free space than any disk has, so a node started with these flags reports low disk space. */
 const LOW = ["--disk-space-min-bytes", String(Number.MAX_SAFE_INTEGER)];

@@ -2,9 +2,9 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { crc32 } from "node:zlib";
 import { expect, it } from "vitest";
-import { Database } from "./database.test-support.js";
-import { LocalCluster } from "./local-cluster.js";
-import { runServer } from "./server-run.js";
+import { Database } from "./database.test-support.ts";
+import { LocalCluster } from "./local-cluster.ts";
+import { runServer } from "./server-run.ts";
 
 interface Applied {
   readonly index: number;

@@ -1,7 +1,7 @@
-import type { Quorate } from "@quorate/sdk";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { eventually } from "../eventually.js";
-import { LocalCluster } from "./local-cluster.js";
+import type { Quorate } from "#sdk";
+import { eventually } from "../eventually.ts";
+import { LocalCluster } from "./local-cluster.ts";
 
 // What only real processes can show. The timing and the variants of a failover are in test/scenarios.
 

@@ -1,7 +1,7 @@
-import { Overloaded, type Quorate } from "@quorate/sdk";
 import { expect, it } from "vitest";
-import { eventually } from "../eventually.js";
-import { LocalCluster } from "./local-cluster.js";
+import { Overloaded, type Quorate } from "#sdk";
+import { eventually } from "../eventually.ts";
+import { LocalCluster } from "./local-cluster.ts";
 
 /** Keeps the given number of puts in flight until stopped, and collects their errors. */
 function flood(client: Quorate, path: string, inFlight: number, errors: unknown[]): () => Promise<void> {

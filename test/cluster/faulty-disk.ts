@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { copyFileSync, existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { LocalNode } from "./local-node.js";
+import type { LocalNode } from "./local-node.ts";
 
 const DATABASES = ["state.db", "state.db-wal", "state.db-shm", "incoming.db", "outgoing.db"] as const;
 type File = (typeof DATABASES)[number] | "backup.db" | "log";

@@ -1,5 +1,5 @@
 import { describe, it } from "vitest";
-import { AccidentScene, accidents, rules } from "./file-accidents.js";
+import { AccidentScene, accidents, rules } from "./file-accidents.ts";
 
 // The nightly test tries each rule alone. Here, the rules with the same outcome share a cluster.
 describe.each(accidents)("files that are %s under all members", (accident) => {

@@ -1,5 +1,5 @@
 import { describe, it } from "vitest";
-import { AccidentScene, accidents, rules } from "./file-accidents.js";
+import { AccidentScene, accidents, rules } from "./file-accidents.ts";
 
 describe.each(rules)("$files", (rule) => {
   for (const accident of accidents) {

@@ -1,10 +1,10 @@
 import { existsSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Quorate } from "@quorate/sdk";
 import { expect } from "vitest";
-import { cli } from "../cli/cli-run.js";
-import { eventually, eventuallyPasses } from "../eventually.js";
-import { LocalCluster } from "./local-cluster.js";
+import type { Quorate } from "#sdk";
+import { cli } from "../cli/cli-run.ts";
+import { eventually, eventuallyPasses } from "../eventually.ts";
+import { LocalCluster } from "./local-cluster.ts";
 
 /** The accidents, as the columns of the table in server/src/storage/README.md name them. */
 export const accidents = ["deleted", "truncated"] as const;

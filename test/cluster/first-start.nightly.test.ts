@@ -1,11 +1,11 @@
 import { randomInt } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { connect } from "@quorate/sdk";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { cli } from "../cli/cli-run.js";
-import { InitCluster } from "./init-cluster.js";
-import { LocalCluster } from "./local-cluster.js";
+import { connect } from "#sdk";
+import { cli } from "../cli/cli-run.ts";
+import { InitCluster } from "./init-cluster.ts";
+import { LocalCluster } from "./local-cluster.ts";
 
 const CLUSTERS = 30;
 /** The command starts within this time after the nodes, which spans their first election. */

@@ -1,7 +1,7 @@
-import { MembershipRefused, type Quorate } from "@quorate/sdk";
 import { expect } from "vitest";
-import { eventually } from "../eventually.js";
-import type { LocalCluster } from "./local-cluster.js";
+import { MembershipRefused, type Quorate } from "#sdk";
+import { eventually } from "../eventually.ts";
+import type { LocalCluster } from "./local-cluster.ts";
 
 /** Adds a node, starts it, and promotes it to voter once it has caught up. Returns its index. */
 export async function grow(cluster: LocalCluster, quorate: Quorate): Promise<number> {

@@ -1,11 +1,11 @@
 import { cpSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { HistoryChanged, type Quorate, type Watch, type WatchEvent } from "@quorate/sdk";
 import { expect, it } from "vitest";
-import { startQuietCluster } from "../bad-input/unchanged.js";
-import { eventually } from "../eventually.js";
-import { allowWarnings } from "../warnings.js";
-import { LocalCluster } from "./local-cluster.js";
+import { HistoryChanged, type Quorate, type Watch, type WatchEvent } from "#sdk";
+import { startQuietCluster } from "../bad-input/unchanged.ts";
+import { eventually } from "../eventually.ts";
+import { allowWarnings } from "../warnings.ts";
+import { LocalCluster } from "./local-cluster.ts";
 
 /** Wipes every node's data, and restarts the nodes with the same flags to form a new cluster. */
 async function loseEverything(cluster: LocalCluster): Promise<void> {

@@ -2,10 +2,10 @@ import { get, type RequestOptions } from "node:https";
 import { text } from "node:stream/consumers";
 import { connect as openTls, type SecureVersion } from "node:tls";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { cliProcess } from "../cli/cli-run.js";
-import { eventually } from "../eventually.js";
-import { CertificateFolder } from "./certificate-folder.js";
-import { LocalCluster } from "./local-cluster.js";
+import { cliProcess } from "../cli/cli-run.ts";
+import { eventually } from "../eventually.ts";
+import { CertificateFolder } from "./certificate-folder.ts";
+import { LocalCluster } from "./local-cluster.ts";
 
 let certificates: CertificateFolder;
 let cluster: LocalCluster;

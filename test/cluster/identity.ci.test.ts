@@ -1,11 +1,11 @@
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import type { Quorate } from "@quorate/sdk";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { eventually } from "../eventually.js";
-import { LocalCluster } from "./local-cluster.js";
-import { waitForReadiness } from "./readiness.js";
-import { runServer, ServerRun, withFlags } from "./server-run.js";
+import type { Quorate } from "#sdk";
+import { eventually } from "../eventually.ts";
+import { LocalCluster } from "./local-cluster.ts";
+import { waitForReadiness } from "./readiness.ts";
+import { runServer, ServerRun, withFlags } from "./server-run.ts";
 
 /** Converts an initial member's flags to those of a joining node. */
 function joining(cluster: LocalCluster, index: number): string[] {

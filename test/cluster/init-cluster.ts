@@ -1,12 +1,12 @@
 import { randomInt } from "node:crypto";
 import { mkdtempSync, readFileSync, realpathSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { connect, type Quorate } from "@quorate/sdk";
-import { type CliEnd, cli } from "../cli/cli-run.js";
-import { eventually, WAIT_TIMEOUT_MS } from "../eventually.js";
-import { unusedPort } from "../free-ports.js";
-import { longClientTimeouts } from "./long-timeouts.js";
-import { ServerRun } from "./server-run.js";
+import { connect, type Quorate } from "#sdk";
+import { type CliEnd, cli } from "../cli/cli-run.ts";
+import { eventually, WAIT_TIMEOUT_MS } from "../eventually.ts";
+import { unusedPort } from "../free-ports.ts";
+import { longClientTimeouts } from "./long-timeouts.ts";
+import { ServerRun } from "./server-run.ts";
 
 /** The folders that `quorate init` writes for the nodes n1, n2 and so on, and the nodes that run on them. */
 export class InitCluster implements AsyncDisposable {

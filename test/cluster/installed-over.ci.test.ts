@@ -4,9 +4,9 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { Worker } from "node:worker_threads";
 import { expect, it, onTestFinished } from "vitest";
-import { cli } from "../cli/cli-run.js";
-import { LocalCluster } from "./local-cluster.js";
-import { SERVER } from "./server-run.js";
+import { cli } from "../cli/cli-run.ts";
+import { LocalCluster } from "./local-cluster.ts";
+import { SERVER } from "./server-run.ts";
 
 const bundle = dirname(SERVER);
 

@@ -3,11 +3,11 @@ import { once } from "node:events";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { LaunchedProcess } from "@quorate/common/launcher/launched-process";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { eventually } from "../eventually.js";
-import { unusedPort } from "../free-ports.js";
-import { accepts } from "./local-cluster.js";
+import { LaunchedProcess } from "#common/launcher/launched-process";
+import { eventually } from "../eventually.ts";
+import { unusedPort } from "../free-ports.ts";
+import { accepts } from "./local-cluster.ts";
 
 /** Stands in for a server. It ignores SIGTERM, and its port shows whether it is still there. */
 const SERVER = `

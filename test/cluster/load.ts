@@ -1,5 +1,5 @@
-import { CompareFailed, OutcomeUnknown, type Quorate } from "@quorate/sdk";
-import { sleep } from "../eventually.js";
+import { CompareFailed, OutcomeUnknown, type Quorate } from "#sdk";
+import { sleep } from "../eventually.ts";
 
 /** Pause between a client's increments. A shorter one would starve starting nodes of CPU. */
 const PAUSE_MS = 40;

@@ -2,15 +2,15 @@ import { cpSync, mkdtempSync, rmSync } from "node:fs";
 import { connect as connectTo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { assignPorts, listenFlags, PORTS_PER_NODE } from "@quorate/common/launcher/node-ports";
-import { type ConnectOptions, connect, type NodeStatus, type Quorate, type TlsOptions } from "@quorate/sdk";
-import { eventually, WAIT_TIMEOUT_MS } from "../eventually.js";
-import { freePorts } from "../free-ports.js";
-import { LocalNode } from "./local-node.js";
-import { longClientTimeouts, longNodeFlags, longTimeoutEndpoints } from "./long-timeouts.js";
-import { PeerProxy } from "./peer-proxy.js";
-import { SERVER } from "./server-run.js";
-import { Statuses } from "./statuses.js";
+import { assignPorts, listenFlags, PORTS_PER_NODE } from "#common/launcher/node-ports";
+import { type ConnectOptions, connect, type NodeStatus, type Quorate, type TlsOptions } from "#sdk";
+import { eventually, WAIT_TIMEOUT_MS } from "../eventually.ts";
+import { freePorts } from "../free-ports.ts";
+import { LocalNode } from "./local-node.ts";
+import { longClientTimeouts, longNodeFlags, longTimeoutEndpoints } from "./long-timeouts.ts";
+import { PeerProxy } from "./peer-proxy.ts";
+import { SERVER } from "./server-run.ts";
+import { Statuses } from "./statuses.ts";
 
 /** Options for a test or benchmark cluster. */
 export interface LocalClusterOptions {

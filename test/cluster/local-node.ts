@@ -1,7 +1,7 @@
 import { appendFileSync, mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { NodePorts } from "@quorate/common/launcher/node-ports";
-import { ServerRun } from "./server-run.js";
+import type { NodePorts } from "#common/launcher/node-ports";
+import { ServerRun } from "./server-run.ts";
 
 /** One node of a local cluster: its addresses and files, and its current process. */
 export class LocalNode {

@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { isNativeError } from "node:util/types";
-import { connect, Fenced, NoQuorum, type Quorate } from "@quorate/sdk";
-import { startCluster, type TestCluster } from "@quorate/testing";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
-import { eventually } from "../eventually.js";
-import { semaphoreBurst } from "./semaphore-burst.js";
+import { connect, Fenced, NoQuorum, type Quorate } from "#sdk";
+import { startCluster, type TestCluster } from "#testing";
+import { eventually } from "../eventually.ts";
+import { semaphoreBurst } from "./semaphore-burst.ts";
 
 let cluster: TestCluster;
 beforeAll(async () => {

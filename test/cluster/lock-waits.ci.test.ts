@@ -1,9 +1,9 @@
 import { hostname } from "node:os";
-import { connect, type Quorate } from "@quorate/sdk";
-import { startCluster, type TestCluster } from "@quorate/testing";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { eventually, eventuallyPasses } from "../eventually.js";
-import { collectWarnings } from "../warnings.js";
+import { connect, type Quorate } from "#sdk";
+import { startCluster, type TestCluster } from "#testing";
+import { eventually, eventuallyPasses } from "../eventually.ts";
+import { collectWarnings } from "../warnings.ts";
 
 const patient = { requestTimeoutMs: 60_000, sessionTtlMs: 120_000 };
 const billing = { application: "billing", host: hostname(), pid: process.pid };

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { cli } from "../cli/cli-run.js";
-import { eventually, withGrowingTimeout } from "../eventually.js";
-import { LocalCluster } from "./local-cluster.js";
+import { cli } from "../cli/cli-run.ts";
+import { eventually, withGrowingTimeout } from "../eventually.ts";
+import { LocalCluster } from "./local-cluster.ts";
 
 let cluster: LocalCluster;
 

@@ -1,4 +1,4 @@
-import { WAIT_TIMEOUT_MS } from "../eventually.js";
+import { WAIT_TIMEOUT_MS } from "../eventually.ts";
 
 // Timeouts for tests without faults. A busy machine does not reach them, so such a test meets no election,
 // deadline or expiry.

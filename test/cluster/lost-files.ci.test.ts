@@ -1,10 +1,10 @@
 import { existsSync, mkdirSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { cli } from "../cli/cli-run.js";
-import { EtcdClient } from "../etcd/etcd-client.js";
-import { eventually } from "../eventually.js";
-import { LocalCluster } from "./local-cluster.js";
+import { cli } from "../cli/cli-run.ts";
+import { EtcdClient } from "../etcd/etcd-client.ts";
+import { eventually } from "../eventually.ts";
+import { LocalCluster } from "./local-cluster.ts";
 
 const remove = (cluster: LocalCluster, index: number, file = "") =>
   rmSync(join(cluster.node(index).dataDir, file), { recursive: true, maxRetries: 5 });

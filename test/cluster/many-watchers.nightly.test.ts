@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { EtcdClient } from "../etcd/etcd-client.js";
-import { eventually, sleep, WAIT_TIMEOUT_MS } from "../eventually.js";
-import { LocalCluster } from "./local-cluster.js";
-import { type RawWatcher, rawWatcher, transports } from "./raw-watchers.js";
+import { EtcdClient } from "../etcd/etcd-client.ts";
+import { eventually, sleep, WAIT_TIMEOUT_MS } from "../eventually.ts";
+import { LocalCluster } from "./local-cluster.ts";
+import { type RawWatcher, rawWatcher, transports } from "./raw-watchers.ts";
 
 const MB = 1_000_000;
 /** The documented time for which a client may leave a response unread. */

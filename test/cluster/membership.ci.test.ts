@@ -1,10 +1,10 @@
 import { readFileSync, rmSync } from "node:fs";
-import { MembershipRefused, type Quorate } from "@quorate/sdk";
 import { describe, expect, it } from "vitest";
-import { eventually } from "../eventually.js";
-import { grow } from "./growth.js";
-import { Load } from "./load.js";
-import { LocalCluster } from "./local-cluster.js";
+import { MembershipRefused, type Quorate } from "#sdk";
+import { eventually } from "../eventually.ts";
+import { grow } from "./growth.ts";
+import { Load } from "./load.ts";
+import { LocalCluster } from "./local-cluster.ts";
 
 const CLIENTS = 4;
 

@@ -1,7 +1,7 @@
-import { op, SpaceExceeded } from "@quorate/sdk";
 import { expect, it } from "vitest";
-import { eventually } from "../eventually.js";
-import { LocalCluster } from "./local-cluster.js";
+import { op, SpaceExceeded } from "#sdk";
+import { eventually } from "../eventually.ts";
+import { LocalCluster } from "./local-cluster.ts";
 
 /** Heap size in megabytes: small enough to fill quickly, but larger than the in-memory part of the log. */
 const HEAP_MB = 256;

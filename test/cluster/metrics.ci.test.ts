@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { LocalCluster } from "./local-cluster.js";
+import { LocalCluster } from "./local-cluster.ts";
 
 let cluster: LocalCluster;
 

@@ -1,12 +1,12 @@
 import { renameSync } from "node:fs";
 import { join } from "node:path";
-import { type ConnectOptions, HistoryChanged } from "@quorate/sdk";
 import * as v from "valibot";
 import { it } from "vitest";
-import { CliProcess, cli } from "../cli/cli-run.js";
-import { eventually } from "../eventually.js";
-import { collectWarnings } from "../warnings.js";
-import { LocalCluster } from "./local-cluster.js";
+import { type ConnectOptions, HistoryChanged } from "#sdk";
+import { CliProcess, cli } from "../cli/cli-run.ts";
+import { eventually } from "../eventually.ts";
+import { collectWarnings } from "../warnings.ts";
+import { LocalCluster } from "./local-cluster.ts";
 
 const schemas = { url: v.optional(v.string(), "default") };
 const patient = { requestTimeoutMs: 20_000, onStateChange: () => undefined };

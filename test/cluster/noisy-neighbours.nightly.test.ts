@@ -1,14 +1,14 @@
 import { once } from "node:events";
 import { type ClientHttp2Session, connect } from "node:http2";
 import { create, type MessageInitShape, toBinary } from "@bufbuild/protobuf";
-import { type WatchCreateRequestSchema, WatchRequestSchema } from "@quorate/proto/etcd";
-import { op } from "@quorate/sdk";
 import { expect, it, onTestFinished } from "vitest";
-import { forEach } from "../bench/load/loop.js";
-import { anonymousBytes } from "../bench/systems/usage.js";
-import { EtcdClient } from "../etcd/etcd-client.js";
-import { eventually, sleep } from "../eventually.js";
-import { LocalCluster } from "./local-cluster.js";
+import { type WatchCreateRequestSchema, WatchRequestSchema } from "#proto/etcd";
+import { op } from "#sdk";
+import { forEach } from "../bench/load/loop.ts";
+import { anonymousBytes } from "../bench/systems/usage.ts";
+import { EtcdClient } from "../etcd/etcd-client.ts";
+import { eventually, sleep } from "../eventually.ts";
+import { LocalCluster } from "./local-cluster.ts";
 
 /** The memory limit of each node, and the heap that the Helm chart derives from it. */
 const LIMIT_MIB = 512;

@@ -1,7 +1,7 @@
-import { Fenced } from "@quorate/sdk";
 import { expect, it } from "vitest";
-import { eventually } from "../eventually.js";
-import { LocalCluster } from "./local-cluster.js";
+import { Fenced } from "#sdk";
+import { eventually } from "../eventually.ts";
+import { LocalCluster } from "./local-cluster.ts";
 
 const LOCK = "/owned/lock";
 const PROTECTED = "/owned/protected";

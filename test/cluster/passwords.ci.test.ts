@@ -1,9 +1,9 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { type Quorate, Unauthenticated } from "@quorate/sdk";
 import { expect, it } from "vitest";
-import { eventually } from "../eventually.js";
-import { LocalCluster } from "./local-cluster.js";
+import { type Quorate, Unauthenticated } from "#sdk";
+import { eventually } from "../eventually.ts";
+import { LocalCluster } from "./local-cluster.ts";
 
 const secret = "correct horse battery";
 /** Logins are CPU-intensive, and the test machine may be busy. */

@@ -2,10 +2,10 @@ import { copyFileSync, mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { connect } from "node:tls";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { cli } from "../cli/cli-run.js";
-import { eventually } from "../eventually.js";
-import { CertificateFolder } from "./certificate-folder.js";
-import { LocalCluster } from "./local-cluster.js";
+import { cli } from "../cli/cli-run.ts";
+import { eventually } from "../eventually.ts";
+import { CertificateFolder } from "./certificate-folder.ts";
+import { LocalCluster } from "./local-cluster.ts";
 
 let certificates: CertificateFolder;
 let cluster: LocalCluster;

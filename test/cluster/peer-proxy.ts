@@ -1,4 +1,4 @@
-import { type Flow, TcpProxy } from "@quorate/testing/network";
+import { type Flow, TcpProxy } from "#testing/network";
 
 /**
  * Injects faults into one peer link through a `TcpProxy`. It carries only the connections that one node dials

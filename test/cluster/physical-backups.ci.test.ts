@@ -1,4 +1,5 @@
 import { readdirSync } from "node:fs";
+import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from "vitest";
 import {
   Cancelled,
   Closed,
@@ -8,13 +9,12 @@ import {
   type Quorate,
   type SnapshotPiece,
   Unavailable,
-} from "@quorate/sdk";
-import { startCluster } from "@quorate/testing";
-import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from "vitest";
-import { eventually, withGrowingTimeout } from "../eventually.js";
-import { LocalCluster } from "./local-cluster.js";
-import { longClientTimeouts } from "./long-timeouts.js";
-import { PeerProxy } from "./peer-proxy.js";
+} from "#sdk";
+import { startCluster } from "#testing";
+import { eventually, withGrowingTimeout } from "../eventually.ts";
+import { LocalCluster } from "./local-cluster.ts";
+import { longClientTimeouts } from "./long-timeouts.ts";
+import { PeerProxy } from "./peer-proxy.ts";
 
 /** Large enough to fill all buffers between a node and a client that does not read. */
 const MEGABYTES = 30;

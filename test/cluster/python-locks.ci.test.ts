@@ -3,10 +3,10 @@ import { readdirSync, readFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { promisify } from "node:util";
 import { expect, it } from "vitest";
-import { root } from "../cli/cli-run.js";
-import { eventually, sleep } from "../eventually.js";
-import { LocalCluster } from "./local-cluster.js";
-import { pythonWithGrpc } from "./python-grpc.js";
+import { root } from "../cli/cli-run.ts";
+import { eventually, sleep } from "../eventually.ts";
+import { LocalCluster } from "./local-cluster.ts";
+import { pythonWithGrpc } from "./python-grpc.ts";
 
 const run = promisify(execFile);
 const python = pythonWithGrpc();

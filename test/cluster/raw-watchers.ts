@@ -2,9 +2,9 @@ import { request } from "node:http";
 import { connect } from "node:http2";
 import type { Readable } from "node:stream";
 import { create, toBinary } from "@bufbuild/protobuf";
-import * as native from "@quorate/proto";
-import * as etcd from "@quorate/proto/etcd";
-import type { LocalCluster } from "./local-cluster.js";
+import * as native from "#proto";
+import * as etcd from "#proto/etcd";
+import type { LocalCluster } from "./local-cluster.ts";
 
 /** Every way in which a client can watch. */
 export const transports = ["native", "etcd", "gateway", "gateway over HTTP/2"] as const;

@@ -1,6 +1,6 @@
-import { probeReadiness } from "@quorate/common/launcher/readiness";
-import { eventually, WAIT_TIMEOUT_MS } from "../eventually.js";
-import type { LocalCluster } from "./local-cluster.js";
+import { probeReadiness } from "#common/launcher/readiness";
+import { eventually, WAIT_TIMEOUT_MS } from "../eventually.ts";
+import type { LocalCluster } from "./local-cluster.ts";
 
 /**
  * Waits until a node reports that it is ready. Otherwise fails with its last report and the end of its log.

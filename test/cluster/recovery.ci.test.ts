@@ -1,10 +1,10 @@
 import { cpSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { HistoryChanged, type Quorate } from "@quorate/sdk";
 import { expect, it } from "vitest";
-import { cli } from "../cli/cli-run.js";
-import { eventually, withGrowingTimeout } from "../eventually.js";
-import { LocalCluster } from "./local-cluster.js";
+import { HistoryChanged, type Quorate } from "#sdk";
+import { cli } from "../cli/cli-run.ts";
+import { eventually, withGrowingTimeout } from "../eventually.ts";
+import { LocalCluster } from "./local-cluster.ts";
 
 /** The fields of `quorate inspect` that the test uses. */
 interface Inspected {

@@ -1,8 +1,8 @@
 import { readdirSync, rmSync } from "node:fs";
 import { expect, it } from "vitest";
-import { eventually } from "../eventually.js";
-import { LocalCluster } from "./local-cluster.js";
-import { waitForReadiness } from "./readiness.js";
+import { eventually } from "../eventually.ts";
+import { LocalCluster } from "./local-cluster.ts";
+import { waitForReadiness } from "./readiness.ts";
 
 const flags = ["--auto-replace", "on"];
 

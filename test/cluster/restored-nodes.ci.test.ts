@@ -1,10 +1,10 @@
 import { readdirSync, rmSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { cli } from "../cli/cli-run.js";
-import { eventuallyPasses } from "../eventually.js";
-import { unusedPort } from "../free-ports.js";
-import { InitCluster } from "./init-cluster.js";
+import { cli } from "../cli/cli-run.ts";
+import { eventuallyPasses } from "../eventually.ts";
+import { unusedPort } from "../free-ports.ts";
+import { InitCluster } from "./init-cluster.ts";
 
 let cluster: InitCluster;
 

@@ -1,10 +1,10 @@
 import { writeFileSync } from "node:fs";
-import { connect, type Quorate } from "@quorate/sdk";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { cli } from "../cli/cli-run.js";
-import { eventually } from "../eventually.js";
-import { CertificateFolder } from "./certificate-folder.js";
-import { LocalCluster } from "./local-cluster.js";
+import { connect, type Quorate } from "#sdk";
+import { cli } from "../cli/cli-run.ts";
+import { eventually } from "../eventually.ts";
+import { CertificateFolder } from "./certificate-folder.ts";
+import { LocalCluster } from "./local-cluster.ts";
 
 /** Milliseconds within which a connection is closed after its certificate is revoked. */
 const ENDED_WITHIN_MS = 1_000;

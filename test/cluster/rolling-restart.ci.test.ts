@@ -1,10 +1,10 @@
-import type { Quorate } from "@quorate/sdk";
 import { expect, it } from "vitest";
-import { eventually, sleep } from "../eventually.js";
-import { grow } from "./growth.js";
-import { LocalCluster } from "./local-cluster.js";
-import { SERVER } from "./server-run.js";
-import { before, restart } from "./upgrade.js";
+import type { Quorate } from "#sdk";
+import { eventually, sleep } from "../eventually.ts";
+import { grow } from "./growth.ts";
+import { LocalCluster } from "./local-cluster.ts";
+import { SERVER } from "./server-run.ts";
+import { before, restart } from "./upgrade.ts";
 
 /** Interval between a client's puts. */
 const PAUSE_MS = 25;

@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
-import { eventually } from "../eventually.js";
-import { LocalCluster } from "./local-cluster.js";
-import { SERVER } from "./server-run.js";
-import { before, restart } from "./upgrade.js";
+import { eventually } from "../eventually.ts";
+import { LocalCluster } from "./local-cluster.ts";
+import { SERVER } from "./server-run.ts";
+import { before, restart } from "./upgrade.ts";
 
 // Without an older server, this is a variant of snapshot.ci.test.ts.
 it("transfers snapshots with large values to an upgraded node, and from that node to an older one", async () => {

@@ -3,9 +3,9 @@ import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { get } from "node:https";
 import { text } from "node:stream/consumers";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { cli } from "../cli/cli-run.js";
-import { eventuallyPasses, withGrowingTimeout } from "../eventually.js";
-import { InitCluster } from "./init-cluster.js";
+import { cli } from "../cli/cli-run.ts";
+import { eventuallyPasses, withGrowingTimeout } from "../eventually.ts";
+import { InitCluster } from "./init-cluster.ts";
 
 const NOT_ALLOWED = 8;
 const withoutRootToken = ["--root-token-file", ""];

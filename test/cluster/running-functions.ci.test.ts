@@ -1,9 +1,9 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { connect } from "@quorate/sdk";
-import { startCluster } from "@quorate/testing";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { eventually } from "../eventually.js";
+import { connect } from "#sdk";
+import { startCluster } from "#testing";
+import { eventually } from "../eventually.ts";
 
 async function setUp() {
   const cluster = await startCluster();

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { semaphoreBurst } from "./semaphore-burst.js";
+import { semaphoreBurst } from "./semaphore-burst.ts";
 
 it("the traffic of a burst on a semaphore grows linearly with its callers", async () => {
   const [small, large] = [await semaphoreBurst(1_000, 100), await semaphoreBurst(10_000, 100)];

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { connect } from "@quorate/sdk";
-import { TcpProxy } from "@quorate/testing/network";
-import { LocalCluster } from "./local-cluster.js";
+import { connect } from "#sdk";
+import { TcpProxy } from "#testing/network";
+import { LocalCluster } from "./local-cluster.ts";
 
 /** The traffic of a burst in both directions, and the most permits that were held at once. */
 interface Burst {

@@ -1,9 +1,9 @@
 import { appendFileSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { LaunchedProcess, type ProcessEnd } from "@quorate/common/launcher/launched-process";
-import { type Command, serverCommand } from "@quorate/common/launcher/server-command";
-import { eventually } from "../eventually.js";
+import { LaunchedProcess, type ProcessEnd } from "#common/launcher/launched-process";
+import { type Command, serverCommand } from "#common/launcher/server-command";
+import { eventually } from "../eventually.ts";
 
 /** The server's executable, run as an operator would. */
 export const SERVER = fileURLToPath(import.meta.resolve("@quorate/server/main"));

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { LocalCluster } from "./local-cluster.js";
+import { LocalCluster } from "./local-cluster.ts";
 
 const TTL_MS = 5_000;
 /** Long enough for an unrenewed session to expire. */

@@ -1,10 +1,10 @@
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { createServer, connect as dial, type Socket } from "node:net";
-import { connect } from "@quorate/sdk";
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
-import { sleep, WAIT_TIMEOUT_MS } from "../eventually.js";
-import { LocalCluster } from "./local-cluster.js";
+import { connect } from "#sdk";
+import { sleep, WAIT_TIMEOUT_MS } from "../eventually.ts";
+import { LocalCluster } from "./local-cluster.ts";
 
 const patient = {
   followLeader: false,

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { eventually } from "../eventually.js";
-import { LocalCluster } from "./local-cluster.js";
+import { eventually } from "../eventually.ts";
+import { LocalCluster } from "./local-cluster.ts";
 
 const LOG_ENTRIES_KEPT = 100;
 const VALUE_BYTES = 128 * 1_024;

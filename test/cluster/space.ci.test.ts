@@ -1,7 +1,7 @@
-import { Compacted, op, QuotaExceeded, SpaceExceeded, type Version } from "@quorate/sdk";
 import { expect, it } from "vitest";
-import { eventually } from "../eventually.js";
-import { LocalCluster } from "./local-cluster.js";
+import { Compacted, op, QuotaExceeded, SpaceExceeded, type Version } from "#sdk";
+import { eventually } from "../eventually.ts";
+import { LocalCluster } from "./local-cluster.ts";
 
 it("a quota is enforced on every node and after a full restart, and deletes free it up", async () => {
   await using cluster = await LocalCluster.start();

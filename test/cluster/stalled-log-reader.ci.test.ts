@@ -1,9 +1,9 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { expect, it, onTestFinished } from "vitest";
-import { eventually } from "../eventually.js";
-import { LocalCluster } from "./local-cluster.js";
-import { SERVER } from "./server-run.js";
+import { eventually } from "../eventually.ts";
+import { LocalCluster } from "./local-cluster.ts";
+import { SERVER } from "./server-run.ts";
 
 /** Makes the node log its line about SIGHUP 10,000 times, about 2 MB, when its stdin has data. */
 const FLOOD = `data:text/javascript,process.stdin.on("data", () => {

@@ -1,8 +1,8 @@
-import { ErrorCode } from "@quorate/proto";
 import { expect, it } from "vitest";
-import { eventually, WAIT_TIMEOUT_MS } from "../eventually.js";
-import { BareWatch } from "./bare-watch.js";
-import { LocalCluster } from "./local-cluster.js";
+import { ErrorCode } from "#proto";
+import { eventually, WAIT_TIMEOUT_MS } from "../eventually.ts";
+import { BareWatch } from "./bare-watch.ts";
+import { LocalCluster } from "./local-cluster.ts";
 
 /** Larger than any batch of heartbeats, even on a busy machine. */
 const CHUNK_BYTES_MAX = 8_000;

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { cli } from "../cli/cli-run.js";
-import { eventually, WAIT_TIMEOUT_MS } from "../eventually.js";
-import { LocalCluster } from "./local-cluster.js";
+import { cli } from "../cli/cli-run.ts";
+import { eventually, WAIT_TIMEOUT_MS } from "../eventually.ts";
+import { LocalCluster } from "./local-cluster.ts";
 
 /** Preloaded into each server. One SIGURG stalls its background syncs, and the next SIGURG resumes them. */
 const STALLING = `

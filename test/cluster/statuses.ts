@@ -1,4 +1,4 @@
-import type { NodeStatus, Quorate } from "@quorate/sdk";
+import type { NodeStatus, Quorate } from "#sdk";
 
 /** Milliseconds for which an idle connection is kept: longer than the polling interval. */
 const KEPT_MS = 300;

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { cli } from "../cli/cli-run.js";
-import { eventually } from "../eventually.js";
-import { LocalCluster } from "./local-cluster.js";
+import { cli } from "../cli/cli-run.ts";
+import { eventually } from "../eventually.ts";
+import { LocalCluster } from "./local-cluster.ts";
 
 // A leader makes automatic changes only after the members have been stable for ten seconds. These tests
 // mostly wait, so they run concurrently.

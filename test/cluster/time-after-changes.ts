@@ -1,5 +1,5 @@
-import type { Quorate } from "@quorate/sdk";
-import { eventually } from "../eventually.js";
+import type { Quorate } from "#sdk";
+import { eventually } from "../eventually.ts";
 
 /** Returns an ISO 8601 time that is not before any change so far, and is before every later one. */
 export async function timeAfterAllChanges(quorate: Quorate): Promise<string> {

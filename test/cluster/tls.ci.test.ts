@@ -4,11 +4,11 @@ import { connect as openTcp } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connect as openTls } from "node:tls";
-import { connect, type TlsOptions } from "@quorate/sdk";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { cli } from "../cli/cli-run.js";
-import { eventually } from "../eventually.js";
-import { LocalCluster } from "./local-cluster.js";
+import { connect, type TlsOptions } from "#sdk";
+import { cli } from "../cli/cli-run.ts";
+import { eventually } from "../eventually.ts";
+import { LocalCluster } from "./local-cluster.ts";
 
 let dir: string;
 let cluster: LocalCluster;

@@ -1,6 +1,6 @@
-import { compare, op, type Quorate } from "@quorate/sdk";
 import { expect, it } from "vitest";
-import { LocalCluster } from "./local-cluster.js";
+import { compare, op, type Quorate } from "#sdk";
+import { LocalCluster } from "./local-cluster.ts";
 
 async function holds(client: Quorate, path: string): Promise<boolean> {
   const nothing = compare.version(path, { recursive: true }).equals(0);

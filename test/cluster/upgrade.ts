@@ -1,7 +1,7 @@
 import { expect } from "vitest";
-import type { LocalCluster } from "./local-cluster.js";
-import { waitForReadiness } from "./readiness.js";
-import { SERVER } from "./server-run.js";
+import type { LocalCluster } from "./local-cluster.ts";
+import { waitForReadiness } from "./readiness.ts";
+import { SERVER } from "./server-run.ts";
 
 /** Stops a node, starts it with `program`, and waits until it is ready. */
 export async function restart(cluster: LocalCluster, index: number, program: string): Promise<void> {

@@ -1,11 +1,11 @@
 import { cpSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { cli } from "../cli/cli-run.js";
-import { eventually } from "../eventually.js";
-import { LocalCluster } from "./local-cluster.js";
-import { waitForReadiness } from "./readiness.js";
-import { runServer, withFlags } from "./server-run.js";
+import { cli } from "../cli/cli-run.ts";
+import { eventually } from "../eventually.ts";
+import { LocalCluster } from "./local-cluster.ts";
+import { waitForReadiness } from "./readiness.ts";
+import { runServer, withFlags } from "./server-run.ts";
 
 const run = (cluster: LocalCluster, ...args: string[]) =>
   cli([...args, "--endpoints", cluster.endpoints.join()]);

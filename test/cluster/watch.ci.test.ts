@@ -1,6 +1,6 @@
-import type { WatchEvent } from "@quorate/sdk";
 import { expect, it } from "vitest";
-import { LocalCluster } from "./local-cluster.js";
+import type { WatchEvent } from "#sdk";
+import { LocalCluster } from "./local-cluster.ts";
 
 it("watches that receive the same event get separate copies of the value", async () => {
   await using cluster = await LocalCluster.start({ nodes: 1 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { openConsole, program } from "./open-console.js";
+import { openConsole, program } from "./open-console.ts";
 
 describe.runIf(program !== undefined)("the security page with a concurrent administrator", () => {
   const site = openConsole(1);

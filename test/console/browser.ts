@@ -1,7 +1,7 @@
 import { accessSync, constants } from "node:fs";
 import { delimiter, join } from "node:path";
 import { type BrowserContextOptions, type Browser as Chromium, chromium, type Page } from "playwright-core";
-import { WAIT_TIMEOUT_MS } from "../eventually.js";
+import { WAIT_TIMEOUT_MS } from "../eventually.ts";
 
 /** Finds a browser on PATH. Returns undefined if there is none. */
 export function browserProgram(): string | undefined {

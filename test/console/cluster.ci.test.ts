@@ -1,8 +1,8 @@
 import type { Locator } from "playwright-core";
 import { describe, expect, it } from "vitest";
-import { eventually } from "../eventually.js";
-import { openConsole, program } from "./open-console.js";
-import { violations } from "./violations.js";
+import { eventually } from "../eventually.ts";
+import { openConsole, program } from "./open-console.ts";
+import { violations } from "./violations.ts";
 
 /** Runs an action of a member's card, and repeats it while the cluster rejects it. */
 async function confirmUntilAccepted(card: Locator, name: string): Promise<void> {

@@ -1,9 +1,9 @@
 import * as v from "valibot";
 import { describe, expect, it } from "vitest";
-import { eventually } from "../eventually.js";
-import { edit, saveEdit } from "./editing.js";
-import { openConsole, program } from "./open-console.js";
-import { violations } from "./violations.js";
+import { eventually } from "../eventually.ts";
+import { edit, saveEdit } from "./editing.ts";
+import { openConsole, program } from "./open-console.ts";
+import { violations } from "./violations.ts";
 
 describe.runIf(program !== undefined)("configurations in the console", () => {
   const site = openConsole(1);

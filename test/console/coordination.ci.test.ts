@@ -1,11 +1,11 @@
 import { once } from "node:events";
 import { hostname } from "node:os";
-import { JobFailed } from "@quorate/sdk";
 import * as v from "valibot";
 import { beforeAll, describe, expect, it } from "vitest";
-import { eventually } from "../eventually.js";
-import { openConsole, program } from "./open-console.js";
-import { violations } from "./violations.js";
+import { JobFailed } from "#sdk";
+import { eventually } from "../eventually.ts";
+import { openConsole, program } from "./open-console.ts";
+import { violations } from "./violations.ts";
 
 describe.runIf(program !== undefined)("the coordination page", () => {
   const site = openConsole(1);

@@ -1,8 +1,8 @@
 import type { Page } from "playwright-core";
 import { describe, expect, it } from "vitest";
-import { edit, editedText, loseResponse, notice, saveEdit } from "./editing.js";
-import { openConsole, program } from "./open-console.js";
-import { violations } from "./violations.js";
+import { edit, editedText, loseResponse, notice, saveEdit } from "./editing.ts";
+import { openConsole, program } from "./open-console.ts";
+import { violations } from "./violations.ts";
 
 describe.runIf(program !== undefined)("editing keys", () => {
   const site = openConsole(1);

@@ -1,10 +1,10 @@
 import { readFileSync } from "node:fs";
-import type { Quorate } from "@quorate/sdk";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { InitCluster } from "../cluster/init-cluster.js";
-import { eventually } from "../eventually.js";
-import { openBrowser, program } from "./open-console.js";
-import { prefixProxy } from "./prefix-proxy.js";
+import type { Quorate } from "#sdk";
+import { InitCluster } from "../cluster/init-cluster.ts";
+import { eventually } from "../eventually.ts";
+import { openBrowser, program } from "./open-console.ts";
+import { prefixProxy } from "./prefix-proxy.ts";
 
 const PASSWORD = "long enough";
 

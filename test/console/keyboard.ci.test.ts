@@ -1,7 +1,7 @@
 import type { Page } from "playwright-core";
 import { describe, expect, it } from "vitest";
-import { eventually } from "../eventually.js";
-import { openConsole, program } from "./open-console.js";
+import { eventually } from "../eventually.ts";
+import { openConsole, program } from "./open-console.ts";
 
 const focusIsOn = (page: Page, text: string): Promise<void> =>
   page.locator("button:focus", { hasText: text }).waitFor();

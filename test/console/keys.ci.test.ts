@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { eventually } from "../eventually.js";
-import { saveEdit } from "./editing.js";
-import { openConsole, program } from "./open-console.js";
-import { violations } from "./violations.js";
+import { eventually } from "../eventually.ts";
+import { saveEdit } from "./editing.ts";
+import { openConsole, program } from "./open-console.ts";
+import { violations } from "./violations.ts";
 
 describe.runIf(program !== undefined)("the keys page", () => {
   const site = openConsole(1);

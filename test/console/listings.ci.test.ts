@@ -2,11 +2,11 @@ import { once } from "node:events";
 import { hostname } from "node:os";
 import * as v from "valibot";
 import { describe, expect, it } from "vitest";
-import { cli } from "../cli/cli-run.js";
-import { eventually } from "../eventually.js";
-import { Random } from "../simulator/world/random.js";
-import { openConsole, program } from "./open-console.js";
-import { violations } from "./violations.js";
+import { cli } from "../cli/cli-run.ts";
+import { eventually } from "../eventually.ts";
+import { Random } from "../simulator/world/random.ts";
+import { openConsole, program } from "./open-console.ts";
+import { violations } from "./violations.ts";
 
 const times = (count, make) => Promise.all(Array.from({ length: count }, (_, at) => make(at)));
 const untilStopped = (signal) => once(signal, "abort");

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { openBrowser, program } from "./open-console.js";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { openBrowser, program } from "./open-console.ts";
 
 const start = (mode: string): Promise<LocalCluster> =>
   LocalCluster.start({ nodes: 1, flags: ["--console", mode] });

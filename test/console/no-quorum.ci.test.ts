@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { eventually } from "../eventually.js";
-import { openConsole, program } from "./open-console.js";
-import { violations } from "./violations.js";
+import { eventually } from "../eventually.ts";
+import { openConsole, program } from "./open-console.ts";
+import { violations } from "./violations.ts";
 
 describe.runIf(program !== undefined)("the page of a node without a quorum", () => {
   const site = openConsole(3, { defaultTimeouts: true });

@@ -1,7 +1,7 @@
-import type { Quorate } from "@quorate/sdk";
 import { afterAll, afterEach, beforeAll, expect } from "vitest";
-import { LocalCluster, type LocalClusterOptions } from "../cluster/local-cluster.js";
-import { Browser, browserProgram } from "./browser.js";
+import type { Quorate } from "#sdk";
+import { LocalCluster, type LocalClusterOptions } from "../cluster/local-cluster.ts";
+import { Browser, browserProgram } from "./browser.ts";
 
 export const program = browserProgram();
 if (program === undefined) {

@@ -1,8 +1,8 @@
 import * as v from "valibot";
 import { beforeAll, describe, expect, it } from "vitest";
-import { openConsole, program } from "./open-console.js";
-import { fillWithSample } from "./sample.js";
-import { violations } from "./violations.js";
+import { openConsole, program } from "./open-console.ts";
+import { fillWithSample } from "./sample.ts";
+import { violations } from "./violations.ts";
 
 /** An XSS payload: it runs a script if the page renders it as HTML. */
 const markup = '<img src=x onerror="document.title=1">';

@@ -1,11 +1,11 @@
 import type { Page } from "playwright-core";
 import { describe, expect, it } from "vitest";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { timeAfterAllChanges } from "../cluster/time-after-changes.js";
-import { eventually } from "../eventually.js";
-import { notice } from "./editing.js";
-import { openConsole, program } from "./open-console.js";
-import { violations } from "./violations.js";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { timeAfterAllChanges } from "../cluster/time-after-changes.ts";
+import { eventually } from "../eventually.ts";
+import { notice } from "./editing.ts";
+import { openConsole, program } from "./open-console.ts";
+import { violations } from "./violations.ts";
 
 describe.runIf(program !== undefined)("history in the console", () => {
   const site = openConsole(1);

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { openConsole, program } from "./open-console.js";
-import { prefixProxy } from "./prefix-proxy.js";
+import { openConsole, program } from "./open-console.ts";
+import { prefixProxy } from "./prefix-proxy.ts";
 
 describe.runIf(program !== undefined)("the console at another address", () => {
   const site = openConsole(1);

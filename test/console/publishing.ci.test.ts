@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { LocalCluster } from "../cluster/local-cluster.js";
+import { LocalCluster } from "../cluster/local-cluster.ts";
 
 it("the console protects only valid flagd flags, and a key of plain text blocks nothing", async () => {
   await using cluster = await LocalCluster.start({ nodes: 1 });

@@ -1,14 +1,14 @@
 // The console and the command line must tell each user the same about one store.
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { JobFailed, op } from "@quorate/sdk";
 import * as v from "valibot";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { cli } from "../cli/cli-run.js";
-import { eventually } from "../eventually.js";
-import { openBrowser, program } from "./open-console.js";
-import { securedCluster } from "./secured-cluster.js";
-import { violations } from "./violations.js";
+import { JobFailed, op } from "#sdk";
+import { cli } from "../cli/cli-run.ts";
+import { eventually } from "../eventually.ts";
+import { openBrowser, program } from "./open-console.ts";
+import { securedCluster } from "./secured-cluster.ts";
+import { violations } from "./violations.ts";
 
 const site = securedCluster();
 const LONG = "x".repeat(400);

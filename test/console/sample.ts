@@ -1,5 +1,5 @@
-import type { Quorate } from "@quorate/sdk";
 import * as v from "valibot";
+import type { Quorate } from "#sdk";
 
 /** Fills a cluster with sample data: settings, services, a lock with waiters, and a queue. */
 export async function fillWithSample(quorate: Quorate): Promise<void> {

@@ -1,7 +1,7 @@
 import { fileURLToPath } from "node:url";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { Browser, browserProgram } from "./browser.js";
-import { fillWithSample } from "./sample.js";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { Browser, browserProgram } from "./browser.ts";
+import { fillWithSample } from "./sample.ts";
 
 /** `npm run screenshots`: regenerates the console screenshots in docs/. */
 const program = browserProgram();

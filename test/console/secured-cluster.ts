@@ -1,9 +1,9 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { Quorate } from "@quorate/sdk";
 import { afterAll, beforeAll } from "vitest";
-import { LocalCluster } from "../cluster/local-cluster.js";
+import type { Quorate } from "#sdk";
+import { LocalCluster } from "../cluster/local-cluster.ts";
 
 /**
  * A single-node cluster with an audit log, an administrator and two users: `reader` can read everything, and

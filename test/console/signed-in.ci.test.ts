@@ -1,11 +1,11 @@
 import { readFileSync } from "node:fs";
 import type { Page } from "playwright-core";
 import { describe, expect, it } from "vitest";
-import { eventually } from "../eventually.js";
-import { editedText, saveEdit } from "./editing.js";
-import { openBrowser, program } from "./open-console.js";
-import { securedCluster } from "./secured-cluster.js";
-import { violations } from "./violations.js";
+import { eventually } from "../eventually.ts";
+import { editedText, saveEdit } from "./editing.ts";
+import { openBrowser, program } from "./open-console.ts";
+import { securedCluster } from "./secured-cluster.ts";
+import { violations } from "./violations.ts";
 
 const site = securedCluster();
 

@@ -1,7 +1,7 @@
 import { request } from "node:http";
 import { text } from "node:stream/consumers";
 import { describe, expect, it } from "vitest";
-import { securedCluster } from "./secured-cluster.js";
+import { securedCluster } from "./secured-cluster.ts";
 
 const site = securedCluster();
 

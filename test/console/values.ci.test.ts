@@ -1,8 +1,8 @@
 import type { Page } from "playwright-core";
 import { describe, expect, it } from "vitest";
-import { eventually } from "../eventually.js";
-import { editedText, saveEdit } from "./editing.js";
-import { openConsole, program } from "./open-console.js";
+import { eventually } from "../eventually.ts";
+import { editedText, saveEdit } from "./editing.ts";
+import { openConsole, program } from "./open-console.ts";
 
 describe.runIf(program !== undefined)("a value on the page", () => {
   const site = openConsole(1);

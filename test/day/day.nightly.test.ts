@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { Day } from "./day.js";
-import { runTraffic } from "./traffic/traffic.js";
+import { Day } from "./day.ts";
+import { runTraffic } from "./traffic/traffic.ts";
 
 /** Recovery timeout in milliseconds, long enough that only a permanently broken recipe fails. */
 const WAIT_TIMEOUT_MS = 90_000;

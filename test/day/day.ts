@@ -1,10 +1,10 @@
 import { setTimeout as pause } from "node:timers/promises";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { type Fault, type FaultName, faults } from "./faults.js";
-import { Journal, type Report } from "./journal.js";
-import { parts, programs } from "./recipes.js";
-import { backUpAndStop, formAnew, restore } from "./restore.js";
-import { UserProgram } from "./user-program.js";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { type Fault, type FaultName, faults } from "./faults.ts";
+import { Journal, type Report } from "./journal.ts";
+import { parts, programs } from "./recipes.ts";
+import { backUpAndStop, formAnew, restore } from "./restore.ts";
+import { UserProgram } from "./user-program.ts";
 
 /** Options of a soak test run. */
 export interface DayOptions {

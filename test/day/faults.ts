@@ -1,6 +1,6 @@
-import type { LocalCluster } from "../cluster/local-cluster.js";
-import { waitForReadiness } from "../cluster/readiness.js";
-import { sleep } from "../eventually.js";
+import type { LocalCluster } from "../cluster/local-cluster.ts";
+import { waitForReadiness } from "../cluster/readiness.ts";
+import { sleep } from "../eventually.ts";
 
 /** Injects a fault for `forMs`, and resolves once it is healed. */
 export type Fault = (cluster: LocalCluster, forMs: number) => Promise<void>;

@@ -1,5 +1,5 @@
 import { beforeEach, expect, it } from "vitest";
-import { Journal } from "./journal.js";
+import { Journal } from "./journal.ts";
 
 let journal: Journal;
 beforeEach(() => {

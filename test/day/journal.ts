@@ -1,4 +1,4 @@
-import type { Success } from "./recipe-context.js";
+import type { Success } from "./recipe-context.ts";
 
 /** A report that a recipe succeeded. */
 export type Report = Success & { readonly recipe: string; readonly part: string };

@@ -1,17 +1,17 @@
 // Usage: npm run day -- [options]. See --help.
 import yargs from "yargs";
 import { hideBin } from "yargs/helpers";
-import { leaveNothing } from "../bench/leave-nothing.js";
-import { table } from "../bench/table.js";
-import { root } from "../cli/cli-run.js";
-import { checkoutOf } from "../promises/checkout.js";
-import { previousRelease } from "../promises/released.js";
-import { EXIT_CODES, fail, wholeNumbers } from "../simulator/commands/arguments.js";
-import { Random } from "../simulator/world/random.js";
-import { compare } from "./comparison/compare.js";
-import { Day } from "./day.js";
-import { type FaultName, faults } from "./faults.js";
-import { runTraffic } from "./traffic/traffic.js";
+import { leaveNothing } from "../bench/leave-nothing.ts";
+import { table } from "../bench/table.ts";
+import { root } from "../cli/cli-run.ts";
+import { checkoutOf } from "../promises/checkout.ts";
+import { previousRelease } from "../promises/released.ts";
+import { EXIT_CODES, fail, wholeNumbers } from "../simulator/commands/arguments.ts";
+import { Random } from "../simulator/world/random.ts";
+import { compare } from "./comparison/compare.ts";
+import { Day } from "./day.ts";
+import { type FaultName, faults } from "./faults.ts";
+import { runTraffic } from "./traffic/traffic.ts";
 
 /** Fault duration as a multiple of the session TTL, chosen so that only some sessions survive. */
 const FAULT_TTLS = { min: 0.2, max: 1.8 };

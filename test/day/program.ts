@@ -1,8 +1,8 @@
 // A sample application that uses every recipe: node program.js ENDPOINTS NAME TTL_MS. Exits on SIGTERM.
 import { setTimeout as pause } from "node:timers/promises";
-import { connect, type Quorate, QuorateError, type QuorateErrorCode } from "@quorate/sdk";
-import { PACE_MS, type Recipe, type RecipeContext, type Success } from "./recipe-context.js";
-import { followers, requests, services } from "./recipes.js";
+import { connect, type Quorate, QuorateError, type QuorateErrorCode } from "#sdk";
+import { PACE_MS, type Recipe, type RecipeContext, type Success } from "./recipe-context.ts";
+import { followers, requests, services } from "./recipes.ts";
 
 /** Connection timeout in milliseconds, allowing for a busy machine. */
 const CONNECT_MAX_MS = 60_000;

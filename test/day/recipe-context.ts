@@ -1,4 +1,4 @@
-import type { Quorate } from "@quorate/sdk";
+import type { Quorate } from "#sdk";
 
 /** The report that a recipe emits after each success. */
 export interface Success {

@@ -1,19 +1,19 @@
-import { PARTITIONS, PROGRAMS, type Recipe } from "./recipe-context.js";
-import { barrier } from "./recipes/barrier.js";
-import { cache } from "./recipes/cache.js";
-import { configuration, publish } from "./recipes/configuration.js";
-import { counter } from "./recipes/counter.js";
-import { cron } from "./recipes/cron.js";
-import { discovery } from "./recipes/discovery.js";
-import { election } from "./recipes/election.js";
-import { flags, toggleFlag } from "./recipes/flags.js";
-import { ids } from "./recipes/ids.js";
-import { keys } from "./recipes/keys.js";
-import { lock } from "./recipes/lock.js";
-import { partitions } from "./recipes/partitions.js";
-import { consume, send } from "./recipes/queue.js";
-import { semaphore } from "./recipes/semaphore.js";
-import { watch } from "./recipes/watch.js";
+import { PARTITIONS, PROGRAMS, type Recipe } from "./recipe-context.ts";
+import { barrier } from "./recipes/barrier.ts";
+import { cache } from "./recipes/cache.ts";
+import { configuration, publish } from "./recipes/configuration.ts";
+import { counter } from "./recipes/counter.ts";
+import { cron } from "./recipes/cron.ts";
+import { discovery } from "./recipes/discovery.ts";
+import { election } from "./recipes/election.ts";
+import { flags, toggleFlag } from "./recipes/flags.ts";
+import { ids } from "./recipes/ids.ts";
+import { keys } from "./recipes/keys.ts";
+import { lock } from "./recipes/lock.ts";
+import { partitions } from "./recipes/partitions.ts";
+import { consume, send } from "./recipes/queue.ts";
+import { semaphore } from "./recipes/semaphore.ts";
+import { watch } from "./recipes/watch.ts";
 
 /** Recipes that run until the program exits, through every outage. */
 export const services: Readonly<Record<string, Recipe>> = {

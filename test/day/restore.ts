@@ -1,8 +1,8 @@
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
-import { cli } from "../cli/cli-run.js";
-import type { LocalCluster } from "../cluster/local-cluster.js";
-import { eventually } from "../eventually.js";
+import { cli } from "../cli/cli-run.ts";
+import type { LocalCluster } from "../cluster/local-cluster.ts";
+import { eventually } from "../eventually.ts";
 
 async function quorate(cluster: LocalCluster, ...args: string[]): Promise<void> {
   const { code, stderr } = await cli(args, cluster);

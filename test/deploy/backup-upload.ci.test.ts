@@ -10,16 +10,16 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { root } from "../cli/cli-run.js";
-import { InitCluster } from "../cluster/init-cluster.js";
-import { isInstalled } from "../etcd/ecosystem/programs.js";
-import { eventually } from "../eventually.js";
-import { Page } from "../runbooks/page.js";
-import { found } from "./kubernetes-objects.js";
-import { ObjectStore } from "./object-store.js";
-import { deployed } from "./program.js";
-import { renderChart } from "./rendering.js";
-import { UploadSite } from "./upload-site.js";
+import { root } from "../cli/cli-run.ts";
+import { InitCluster } from "../cluster/init-cluster.ts";
+import { isInstalled } from "../etcd/ecosystem/programs.ts";
+import { eventually } from "../eventually.ts";
+import { Page } from "../runbooks/page.ts";
+import { found } from "./kubernetes-objects.ts";
+import { ObjectStore } from "./object-store.ts";
+import { deployed } from "./program.ts";
+import { renderChart } from "./rendering.ts";
+import { UploadSite } from "./upload-site.ts";
 
 const page = new Page("backup", "docs");
 const textOf = (...path: string[]) => readFileSync(join(...path), "utf8");

@@ -4,8 +4,8 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
-import { freePorts } from "../free-ports.js";
-import { deployed } from "./program.js";
+import { freePorts } from "../free-ports.ts";
+import { deployed } from "./program.ts";
 
 /** The images of this checkout and of the previous release. */
 export const CURRENT_IMAGE = "quorate";

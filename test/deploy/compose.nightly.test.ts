@@ -2,9 +2,9 @@
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { eventually } from "../eventually.js";
-import { blockWith, ComposeProject, CURRENT_IMAGE, hasCompose, PREVIOUS_IMAGE } from "./compose-project.js";
-import { deployed } from "./program.js";
+import { eventually } from "../eventually.ts";
+import { blockWith, ComposeProject, CURRENT_IMAGE, hasCompose, PREVIOUS_IMAGE } from "./compose-project.ts";
+import { deployed } from "./program.ts";
 
 const PREVIOUS_COMMIT = "4e615bb5";
 const files = ["compose.yaml", "deploy/container/compose.secure.yaml"];

@@ -7,8 +7,8 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { cli } from "../cli/cli-run.js";
-import { deployed } from "./program.js";
+import { cli } from "../cli/cli-run.ts";
+import { deployed } from "./program.ts";
 
 /**
  * Runs the image's health check for a node with the given command line and environment, and returns its exit

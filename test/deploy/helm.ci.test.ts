@@ -5,9 +5,9 @@ import type { Job } from "kubernetes-models/batch/v1/Job";
 import type { ConfigMap } from "kubernetes-models/v1/ConfigMap";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { found, type KubernetesObject, validate } from "./kubernetes-objects.js";
-import { deployed } from "./program.js";
-import { renderChart, renderFolder } from "./rendering.js";
+import { found, type KubernetesObject, validate } from "./kubernetes-objects.ts";
+import { deployed } from "./program.ts";
+import { renderChart, renderFolder } from "./rendering.ts";
 
 type Configured = ConfigMap & KubernetesObject;
 

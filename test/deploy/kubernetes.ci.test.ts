@@ -6,11 +6,11 @@ import type { ConfigMap } from "kubernetes-models/v1/ConfigMap";
 import type { Pod } from "kubernetes-models/v1/Pod";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { cli, installCommand } from "../cli/cli-run.js";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { found, type KubernetesObject, validate } from "./kubernetes-objects.js";
-import { deployed } from "./program.js";
-import { renderFolder } from "./rendering.js";
+import { cli, installCommand } from "../cli/cli-run.ts";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { found, type KubernetesObject, validate } from "./kubernetes-objects.ts";
+import { deployed } from "./program.ts";
+import { renderFolder } from "./rendering.ts";
 
 type Configured = ConfigMap & KubernetesObject;
 type Nodes = StatefulSet & KubernetesObject;

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { type MetricDefinition, metricDefinitions } from "../../server/src/observability/metrics.js";
-import { deployed } from "./program.js";
+import { type MetricDefinition, metricDefinitions } from "../../server/src/observability/metrics.ts";
+import { deployed } from "./program.ts";
 
 const definitions: readonly (readonly [string, MetricDefinition])[] = Object.entries(metricDefinitions);
 

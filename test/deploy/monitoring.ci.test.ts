@@ -1,14 +1,14 @@
 import { readFileSync } from "node:fs";
-import { MembershipRefused, OutcomeUnknown, SpaceExceeded } from "@quorate/sdk";
 import { afterAll, beforeAll, expect, it, type TestContext } from "vitest";
 import { parse } from "yaml";
-import { root } from "../cli/cli-run.js";
-import { InitCluster } from "../cluster/init-cluster.js";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { eventually, sleep } from "../eventually.js";
-import { codeBlocks } from "../readme/code-block.js";
-import { deployed, outputOf } from "./program.js";
-import { PrometheusProcess, type Series } from "./prometheus-process.js";
+import { MembershipRefused, OutcomeUnknown, SpaceExceeded } from "#sdk";
+import { root } from "../cli/cli-run.ts";
+import { InitCluster } from "../cluster/init-cluster.ts";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { eventually, sleep } from "../eventually.ts";
+import { codeBlocks } from "../readme/code-block.ts";
+import { deployed, outputOf } from "./program.ts";
+import { PrometheusProcess, type Series } from "./prometheus-process.ts";
 
 const alerts = readFileSync(deployed("prometheus/alerts.yml"), "utf8");
 /** The shipped alerts with reduced durations and thresholds. alerts.test.yml tests the real values. */

@@ -2,11 +2,11 @@ import { spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { nodeFlags } from "@quorate/common/node-flags";
 import { afterAll, describe, expect, it, vi } from "vitest";
-import { NodeProcess } from "../../cli/src/commands/dev/node-process.js";
-import { SERVER } from "../cluster/server-run.js";
-import { deployed } from "./program.js";
+import { nodeFlags } from "#common/node-flags";
+import { NodeProcess } from "../../cli/src/commands/dev/node-process.ts";
+import { SERVER } from "../cluster/server-run.ts";
+import { deployed } from "./program.ts";
 
 // `NodeProcess` preloads a file beside itself, which exists only in compiled form.
 vi.mock("node:child_process", async (original) => {

@@ -3,8 +3,8 @@ import { once } from "node:events";
 import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { eventually } from "../eventually.js";
-import { unusedPort } from "../free-ports.js";
+import { eventually } from "../eventually.ts";
+import { unusedPort } from "../free-ports.ts";
 
 /** A private MinIO server on the loopback interface, with one bucket. It contacts no other host. */
 export class ObjectStore implements AsyncDisposable {

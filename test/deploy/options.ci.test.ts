@@ -1,9 +1,9 @@
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { expect, it } from "vitest";
 import { parse } from "yaml";
-import { environmentVariable, optionName } from "../../server/src/options/option.js";
-import { optionDefinitions } from "../../server/src/options/server-options.js";
-import { deployed } from "./program.js";
+import { environmentVariable, optionName } from "../../server/src/options/option.ts";
+import { optionDefinitions } from "../../server/src/options/server-options.ts";
+import { deployed } from "./program.ts";
 
 it("every deployment file sets only options that exist", () => {
   const ofServer = Object.keys(optionDefinitions).map((name) => environmentVariable(optionName(name)));

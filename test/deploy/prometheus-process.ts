@@ -3,8 +3,8 @@ import { once } from "node:events";
 import { createWriteStream, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { eventually } from "../eventually.js";
-import { unusedPort } from "../free-ports.js";
+import { eventually } from "../eventually.ts";
+import { unusedPort } from "../free-ports.ts";
 
 /** A series, as returned by a query. */
 export interface Series {

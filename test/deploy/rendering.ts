@@ -3,8 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { TestContext } from "vitest";
 import { parseAllDocuments } from "yaml";
-import type { KubernetesObject } from "./kubernetes-objects.js";
-import { deployed, hasKubectl, KUBECTL_MINOR_MIN, outputOf } from "./program.js";
+import type { KubernetesObject } from "./kubernetes-objects.ts";
+import { deployed, hasKubectl, KUBECTL_MINOR_MIN, outputOf } from "./program.ts";
 
 /** Cached output by folder, since rendering is slow. */
 const kustomized = new Map<string, string | undefined>();

@@ -3,7 +3,7 @@ import { copyFileSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { deployed, hasSystemdAnalyze, outputOf, SYSTEMD_MIN } from "./program.js";
+import { deployed, hasSystemdAnalyze, outputOf, SYSTEMD_MIN } from "./program.ts";
 
 /** Maximum exposure score of systemd-analyze, out of 10. The unit scores about 1.1. */
 const EXPOSURE_MAX = 1.2;

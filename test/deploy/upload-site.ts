@@ -3,9 +3,9 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import type { IPodSpec } from "kubernetes-models/v1/PodSpec";
-import { installCommand, root } from "../cli/cli-run.js";
-import { codeBlocks } from "../readme/code-block.js";
-import type { ObjectStore } from "./object-store.js";
+import { installCommand, root } from "../cli/cli-run.ts";
+import { codeBlocks } from "../readme/code-block.ts";
+import type { ObjectStore } from "./object-store.ts";
 
 /** The result of a command, or of the last one that ran. */
 export interface Ended {

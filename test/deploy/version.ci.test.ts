@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
-import { deployed } from "./program.js";
+import { deployed } from "./program.ts";
 
 it.each([
   ["../Dockerfile", /image\.version="(.+)"/],

@@ -1,9 +1,9 @@
 import type { StatefulSet } from "kubernetes-models/apps/v1/StatefulSet";
 import type { ConfigMap } from "kubernetes-models/v1/ConfigMap";
 import { expect, it, type TestContext } from "vitest";
-import { readOptions } from "../../server/src/options/read-options.js";
-import { found, type KubernetesObject, validate } from "./kubernetes-objects.js";
-import { renderChart, renderFolder } from "./rendering.js";
+import { readOptions } from "../../server/src/options/read-options.ts";
+import { found, type KubernetesObject, validate } from "./kubernetes-objects.ts";
+import { renderChart, renderFolder } from "./rendering.ts";
 
 const ZONE = "topology.kubernetes.io/zone";
 const labelSelector = {

@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { loadCatalogue } from "../../cli/src/catalogue.js";
-import { parseArguments } from "../../cli/src/command-line/parse.js";
+import { loadCatalogue } from "../../cli/src/catalogue.ts";
+import { parseArguments } from "../../cli/src/command-line/parse.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
 

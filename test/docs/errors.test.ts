@@ -1,7 +1,7 @@
-import { type ErrorDefinition, errorDefinitions } from "@quorate/sdk";
 import { it } from "vitest";
-import { markdownTable } from "./markdown-table.js";
-import { expectReferencePage } from "./reference-page.js";
+import { type ErrorDefinition, errorDefinitions } from "#sdk";
+import { markdownTable } from "./markdown-table.ts";
+import { expectReferencePage } from "./reference-page.ts";
 
 const retries = { automatic: "automatic", later: "may help", never: "no" };
 

@@ -1,10 +1,10 @@
 import { expect, it } from "vitest";
-import { MODELS } from "../../jepsen-style/src/checks/model-names.js";
-import { NEMESES } from "../../jepsen-style/src/nemeses/nemeses.js";
-import { WORKLOADS } from "../../jepsen-style/src/workloads/workloads.js";
-import { nemesisRows, workloadRows } from "./fault-tables.js";
-import { markdownTable } from "./markdown-table.js";
-import { expectReferencePage } from "./reference-page.js";
+import { MODELS } from "../../jepsen-style/src/checks/model-names.ts";
+import { NEMESES } from "../../jepsen-style/src/nemeses/nemeses.ts";
+import { WORKLOADS } from "../../jepsen-style/src/workloads/workloads.ts";
+import { nemesisRows, workloadRows } from "./fault-tables.ts";
+import { markdownTable } from "./markdown-table.ts";
+import { expectReferencePage } from "./reference-page.ts";
 
 const code = (text: string): string => `\`${text}\``;
 

@@ -1,11 +1,11 @@
-import { configBounds } from "@quorate/common/recipes/configurations";
-import { bounds as sdk } from "../../sdk/src/bounds.js";
-import { apiBounds } from "../../server/src/api/bounds.js";
-import { bounds as server } from "../../server/src/bounds.js";
-import { nodeBounds } from "../../server/src/node/bounds.js";
-import { operationBounds } from "../../server/src/operations/bounds.js";
-import type { Option } from "../../server/src/options/option.js";
-import { optionDefinitions as options } from "../../server/src/options/server-options.js";
+import { configBounds } from "#common/recipes/configurations";
+import { bounds as sdk } from "../../sdk/src/bounds.ts";
+import { apiBounds } from "../../server/src/api/bounds.ts";
+import { bounds as server } from "../../server/src/bounds.ts";
+import { nodeBounds } from "../../server/src/node/bounds.ts";
+import { operationBounds } from "../../server/src/operations/bounds.ts";
+import type { Option } from "../../server/src/options/option.ts";
+import { optionDefinitions as options } from "../../server/src/options/server-options.ts";
 import {
   leaseBounds,
   QUOTA_COUNTED_KEYS_MAX,
@@ -18,8 +18,8 @@ import {
   TXN_KEPT_BYTES_MAX,
   TXN_PAST_BYTES_MAX,
   VERSION_OVERHEAD_BYTES,
-} from "../../server/src/state-machine/limits.js";
-import { transportBounds } from "../../server/src/transport/bounds.js";
+} from "../../server/src/state-machine/limits.ts";
+import { transportBounds } from "../../server/src/transport/bounds.ts";
 
 type Unit = readonly [name: string, size: number];
 

@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { expect, it } from "vitest";
-import { limitTables } from "./limit-tables.js";
-import { markdownTable, withTable } from "./markdown-table.js";
-import { expectReferencePage } from "./reference-page.js";
+import { limitTables } from "./limit-tables.ts";
+import { markdownTable, withTable } from "./markdown-table.ts";
+import { expectReferencePage } from "./reference-page.ts";
 
 const head = ["Limit", "Value", "When exceeded"];
 

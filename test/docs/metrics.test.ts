@@ -1,7 +1,7 @@
 import { it } from "vitest";
-import { metricDefinitions } from "../../server/src/observability/metrics.js";
-import { markdownTable } from "./markdown-table.js";
-import { expectReferencePage } from "./reference-page.js";
+import { metricDefinitions } from "../../server/src/observability/metrics.ts";
+import { markdownTable } from "./markdown-table.ts";
+import { expectReferencePage } from "./reference-page.ts";
 
 it("the documented metrics match the server's definitions", async () => {
   const rows = Object.entries(metricDefinitions).map(([name, { type, help }]) => [

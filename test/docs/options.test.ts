@@ -1,8 +1,8 @@
 import { it } from "vitest";
-import { type Option, optionName } from "../../server/src/options/option.js";
-import { optionDefinitions } from "../../server/src/options/server-options.js";
-import { markdownTable } from "./markdown-table.js";
-import { expectReferencePage } from "./reference-page.js";
+import { type Option, optionName } from "../../server/src/options/option.ts";
+import { optionDefinitions } from "../../server/src/options/server-options.ts";
+import { markdownTable } from "./markdown-table.ts";
+import { expectReferencePage } from "./reference-page.ts";
 
 function row([property, option]: [string, Option<unknown>]): string[] {
   const { help, advice, allowed = "" } = option;

@@ -1,15 +1,15 @@
 import { join } from "node:path";
-import { ErrorCode } from "@quorate/proto";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { connect } from "../../sdk/src/client/connect.js";
-import type { Quorate } from "../../sdk/src/client/quorate.js";
-import type { RealStore } from "../../sdk/test-support/real-store.js";
-import { scriptedCluster } from "../../sdk/test-support/scripted-cluster.js";
-import type { ScriptedNode } from "../../sdk/test-support/scripted-node.js";
-import { PeerProxy } from "../cluster/peer-proxy.js";
-import { codeBlocks } from "../readme/code-block.js";
-import { allowWarnings } from "../warnings.js";
-import { recipesText } from "./recipes-text.js";
+import { ErrorCode } from "#proto";
+import { connect } from "../../sdk/src/client/connect.ts";
+import type { Quorate } from "../../sdk/src/client/quorate.ts";
+import type { RealStore } from "../../sdk/test-support/real-store.ts";
+import { scriptedCluster } from "../../sdk/test-support/scripted-cluster.ts";
+import type { ScriptedNode } from "../../sdk/test-support/scripted-node.ts";
+import { PeerProxy } from "../cluster/peer-proxy.ts";
+import { codeBlocks } from "../readme/code-block.ts";
+import { allowWarnings } from "../warnings.ts";
+import { recipesText } from "./recipes-text.ts";
 
 const root = join(import.meta.dirname, "../..");
 

@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { codeBlocks } from "../readme/code-block.js";
-import { pastes } from "../runbooks/pastes.js";
+import { codeBlocks } from "../readme/code-block.ts";
+import { pastes } from "../runbooks/pastes.ts";
 
 const docs = join(import.meta.dirname, "../../docs");
 const runbooks = readdirSync(join(docs, "runbooks")).map((page) => `runbooks/${page}`);

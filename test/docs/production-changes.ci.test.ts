@@ -15,10 +15,10 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { issue, makeAuthority } from "../../cli/src/commands/cert/authority.js";
-import { readOptions } from "../../server/src/options/read-options.js";
-import { RevocationLists } from "../../server/src/ports/revocation-lists.js";
-import { cli } from "../cli/cli-run.js";
+import { issue, makeAuthority } from "../../cli/src/commands/cert/authority.ts";
+import { readOptions } from "../../server/src/options/read-options.ts";
+import { RevocationLists } from "../../server/src/ports/revocation-lists.ts";
+import { cli } from "../cli/cli-run.ts";
 
 let home: string;
 beforeEach(() => {

@@ -12,9 +12,9 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { readGlobalOptions } from "../../cli/src/arguments/global-options.js";
-import { readOptions } from "../../server/src/options/read-options.js";
-import { cli, root } from "../cli/cli-run.js";
+import { readGlobalOptions } from "../../cli/src/arguments/global-options.ts";
+import { readOptions } from "../../server/src/options/read-options.ts";
+import { cli, root } from "../cli/cli-run.ts";
 
 let dir: string;
 beforeEach(() => {

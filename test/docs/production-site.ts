@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { chmodSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
-import { CLI, type CliEnd, installCommand, root } from "../cli/cli-run.js";
+import { CLI, type CliEnd, installCommand, root } from "../cli/cli-run.ts";
 
 /** Stands in for scp: `10.0.0.N:PATH` is PATH in the folder of the machine nN. */
 const scp = `#!/bin/bash

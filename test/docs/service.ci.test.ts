@@ -2,11 +2,11 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { connect, type Quorate } from "@quorate/sdk";
-import { startCluster, type TestCluster } from "@quorate/testing";
 import { afterEach, beforeEach, expect, it, onTestFinished } from "vitest";
-import { root } from "../cli/cli-run.js";
-import { eventually } from "../eventually.js";
+import { connect, type Quorate } from "#sdk";
+import { startCluster, type TestCluster } from "#testing";
+import { root } from "../cli/cli-run.ts";
+import { eventually } from "../eventually.ts";
 
 const printed = readFileSync(join(root, "docs/examples/service.mjs"), "utf8");
 /** The service with times that suit a busy machine, for the tests in which no call should time out. */

@@ -1,10 +1,10 @@
 import { join } from "node:path";
 import { status } from "@grpc/grpc-js";
-import { PermissionDenied, type Quorate } from "@quorate/sdk";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { cli } from "../cli/cli-run.js";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { EtcdClient, type WatchCall } from "./etcd-client.js";
+import { PermissionDenied, type Quorate } from "#sdk";
+import { cli } from "../cli/cli-run.ts";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { EtcdClient, type WatchCall } from "./etcd-client.ts";
 
 const bytes = (text: string): Buffer => Buffer.from(text);
 const range = (key: string, end = "") => ({ key: bytes(key), rangeEnd: bytes(end) });

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { eventuallyPasses } from "../eventually.js";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { eventuallyPasses } from "../eventually.ts";
 
 it("does not advertise a wildcard address or a disabled etcd port", async () => {
   await using cluster = await LocalCluster.start({ etcd: true });

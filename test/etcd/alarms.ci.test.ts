@@ -1,7 +1,7 @@
-import { AlarmRequest_AlarmAction as Action, AlarmType } from "@quorate/proto/etcd";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { EtcdClient } from "./etcd-client.js";
+import { AlarmRequest_AlarmAction as Action, AlarmType } from "#proto/etcd";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { EtcdClient } from "./etcd-client.ts";
 
 const key = Buffer.from("/k");
 const alarm = { memberID: 7n, alarm: AlarmType.NOSPACE };

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { tryNodeClient } from "./ecosystem/clients/by-node.js";
-import { pythonWithEtcd, tryGateway, tryPythonClient } from "./ecosystem/clients/clients.js";
-import { isInstalled } from "./ecosystem/programs.js";
-import { Store } from "./ecosystem/store.js";
+import { tryNodeClient } from "./ecosystem/clients/by-node.ts";
+import { pythonWithEtcd, tryGateway, tryPythonClient } from "./ecosystem/clients/clients.ts";
+import { isInstalled } from "./ecosystem/programs.ts";
+import { Store } from "./ecosystem/store.ts";
 
 const python = pythonWithEtcd();
 if (python === undefined) console.warn("the package etcd3 of Python is not installed: it is not tried");

@@ -6,7 +6,7 @@ import {
   type MessageShape,
 } from "@bufbuild/protobuf";
 import { type ClientDuplexStream, Metadata } from "@grpc/grpc-js";
-import type { GrpcMethod } from "@quorate/proto";
+import type { GrpcMethod } from "#proto";
 import {
   Auth,
   Election,
@@ -24,8 +24,8 @@ import {
   type WatchRequest,
   WatchRequestSchema,
   type WatchResponse,
-} from "@quorate/proto/etcd";
-import { GrpcClient } from "../bench/load/grpc-client.js";
+} from "#proto/etcd";
+import { GrpcClient } from "../bench/load/grpc-client.ts";
 
 const services = {
   ...etcdServiceDefinition(KV),

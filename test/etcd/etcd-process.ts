@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { freePorts } from "../free-ports.js";
+import { freePorts } from "../free-ports.ts";
 
 /** Returns the version of the etcd on PATH, or undefined if there is none. */
 export function etcdVersion(): string | undefined {

@@ -1,8 +1,8 @@
-import { connect, type Quorate } from "@quorate/sdk";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { eventually, eventuallyPasses } from "../eventually.js";
-import { EtcdClient } from "./etcd-client.js";
+import { connect, type Quorate } from "#sdk";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { eventually, eventuallyPasses } from "../eventually.ts";
+import { EtcdClient } from "./etcd-client.ts";
 
 const bytes = (text: string): Uint8Array => Buffer.from(text, "latin1");
 const textOf = (value: Uint8Array | undefined): string => Buffer.from(value ?? []).toString("latin1");

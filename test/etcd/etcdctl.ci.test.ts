@@ -1,9 +1,9 @@
 import { spawn, spawnSync } from "node:child_process";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { cli } from "../cli/cli-run.js";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { eventually } from "../eventually.js";
-import { unusedPort } from "../free-ports.js";
+import { cli } from "../cli/cli-run.ts";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { eventually } from "../eventually.ts";
+import { unusedPort } from "../free-ports.ts";
 
 const version = /etcdctl version: (\S+)/.exec(
   spawnSync("etcdctl", ["version"], { encoding: "utf8", env: { ...process.env, ETCDCTL_API: "3" } }).stdout ??

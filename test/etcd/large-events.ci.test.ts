@@ -1,10 +1,10 @@
 import { randomBytes } from "node:crypto";
 import { connect } from "node:net";
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { rawWatcher } from "../cluster/raw-watchers.js";
-import { eventually } from "../eventually.js";
-import { EtcdClient } from "./etcd-client.js";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { rawWatcher } from "../cluster/raw-watchers.ts";
+import { eventually } from "../eventually.ts";
+import { EtcdClient } from "./etcd-client.ts";
 
 const values = [1_000_000, 10, 300_000, 10].map((bytes) => randomBytes(bytes));
 const base64 = (value: Uint8Array | string = ""): string => Buffer.from(value).toString("base64");

@@ -2,10 +2,10 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { cli } from "../cli/cli-run.js";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { eventually } from "../eventually.js";
-import { EtcdClient } from "./etcd-client.js";
+import { cli } from "../cli/cli-run.ts";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { eventually } from "../eventually.ts";
+import { EtcdClient } from "./etcd-client.ts";
 
 // Lease IDs in listing order. Adjacent IDs above 2^53 round to the same JavaScript number.
 const LARGEST = 2n ** 63n - 1n;

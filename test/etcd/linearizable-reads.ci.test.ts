@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { EtcdClient } from "./etcd-client.js";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { EtcdClient } from "./etcd-client.ts";
 
 it("a linearizable etcd read on a lagging follower returns the latest acknowledged write", async () => {
   await using cluster = await LocalCluster.start({ etcd: true });

@@ -1,8 +1,8 @@
 import type { ServiceError } from "@grpc/grpc-js";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { eventually } from "../eventually.js";
-import { EtcdClient } from "./etcd-client.js";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { eventually } from "../eventually.ts";
+import { EtcdClient } from "./etcd-client.ts";
 
 /** Control characters that nearly fill a gRPC message. Escaping makes them three to six times as long. */
 const name = "\x02".repeat(16_000_000);

@@ -1,12 +1,12 @@
 import { randomBytes } from "node:crypto";
-import { Permission_Type } from "@quorate/proto/etcd";
-import { connect } from "@quorate/sdk";
 import { afterEach, beforeEach, expect, it, onTestFinished } from "vitest";
-import { CliProcess, cli } from "../cli/cli-run.js";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { eventually } from "../eventually.js";
-import { EtcdClient } from "./etcd-client.js";
-import { type Source, startSource } from "./move-source.js";
+import { Permission_Type } from "#proto/etcd";
+import { connect } from "#sdk";
+import { CliProcess, cli } from "../cli/cli-run.ts";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { eventually } from "../eventually.ts";
+import { EtcdClient } from "./etcd-client.ts";
+import { type Source, startSource } from "./move-source.ts";
 
 const bytes = (text: string): Uint8Array => Buffer.from(text, "latin1");
 const MONTH = 2_592_000n;

@@ -1,12 +1,12 @@
 // Usage: npm run compare-etcd -- [options]. See --help.
 import yargs from "yargs";
 import { hideBin } from "yargs/helpers";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { EXIT_CODES, fail, wholeNumbers } from "../simulator/commands/arguments.js";
-import { compare } from "./differential/comparison.js";
-import { record } from "./differential/recording.js";
-import { EtcdClient } from "./etcd-client.js";
-import { EtcdProcess, etcdVersion } from "./etcd-process.js";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { EXIT_CODES, fail, wholeNumbers } from "../simulator/commands/arguments.ts";
+import { compare } from "./differential/comparison.ts";
+import { record } from "./differential/recording.ts";
+import { EtcdClient } from "./etcd-client.ts";
+import { EtcdProcess, etcdVersion } from "./etcd-process.ts";
 
 const given = await yargs(hideBin(process.argv))
   .scriptName("npm run compare-etcd --")

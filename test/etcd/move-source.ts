@@ -1,5 +1,5 @@
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { EtcdProcess, etcdVersion } from "./etcd-process.js";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { EtcdProcess, etcdVersion } from "./etcd-process.ts";
 
 /** The source of a migration test: etcd or, if it is not installed, a Quorate cluster serving etcd's API. */
 export interface Source extends AsyncDisposable {

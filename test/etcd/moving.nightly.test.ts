@@ -1,13 +1,13 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { connect, type Quorate } from "@quorate/sdk";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { CliProcess, cliProcess } from "../cli/cli-run.js";
-import { CertificateFolder } from "../cluster/certificate-folder.js";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { eventually } from "../eventually.js";
-import { unusedPort } from "../free-ports.js";
-import { EtcdClient } from "./etcd-client.js";
-import { type Source, startSource } from "./move-source.js";
+import { connect, type Quorate } from "#sdk";
+import { CliProcess, cliProcess } from "../cli/cli-run.ts";
+import { CertificateFolder } from "../cluster/certificate-folder.ts";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { eventually } from "../eventually.ts";
+import { unusedPort } from "../free-ports.ts";
+import { EtcdClient } from "./etcd-client.ts";
+import { type Source, startSource } from "./move-source.ts";
 
 const bytes = (text: string): Uint8Array => Buffer.from(text, "latin1");
 

@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished } from "vitest";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { eventuallyPasses } from "../eventually.js";
-import { EtcdClient } from "./etcd-client.js";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { eventuallyPasses } from "../eventually.ts";
+import { EtcdClient } from "./etcd-client.ts";
 
 const key = Buffer.from("/k");
 const name = Buffer.from("/lock");

@@ -4,10 +4,10 @@ import { request as https, type RequestOptions } from "node:https";
 import { buffer, text } from "node:stream/consumers";
 import { connect as openTls } from "node:tls";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { CertificateFolder } from "../cluster/certificate-folder.js";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { eventually } from "../eventually.js";
-import { unusedPort } from "../free-ports.js";
+import { CertificateFolder } from "../cluster/certificate-folder.ts";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { eventually } from "../eventually.ts";
+import { unusedPort } from "../free-ports.ts";
 
 let certificates: CertificateFolder;
 let cluster: LocalCluster;

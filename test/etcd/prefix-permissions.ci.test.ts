@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { EtcdClient } from "./etcd-client.js";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { EtcdClient } from "./etcd-client.ts";
 
 it("a permission on the prefix /app/ lets the SDK use that subtree, but does not expose the key /app", async () => {
   await using cluster = await LocalCluster.start({ nodes: 1, etcd: true });

@@ -1,7 +1,7 @@
 import { type IncomingMessage, request } from "node:http";
 import { createInterface } from "node:readline";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { LocalCluster } from "../cluster/local-cluster.js";
+import { LocalCluster } from "../cluster/local-cluster.ts";
 
 const base64 = (text: string): string => Buffer.from(text).toString("base64");
 const key = (text: string) => ({ key: base64(text) });

@@ -1,9 +1,9 @@
 import { join } from "node:path";
-import { connect, Fenced, type Quorate } from "@quorate/sdk";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { cli } from "../cli/cli-run.js";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { eventuallyPasses } from "../eventually.js";
+import { connect, Fenced, type Quorate } from "#sdk";
+import { cli } from "../cli/cli-run.ts";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { eventuallyPasses } from "../eventually.ts";
 
 let cluster: LocalCluster;
 let quorate: Quorate;

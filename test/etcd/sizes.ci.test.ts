@@ -3,12 +3,12 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { status } from "@grpc/grpc-js";
-import { RangeRequest_SortOrder as Order, RangeRequest_SortTarget as Target } from "@quorate/proto/etcd";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import { cli } from "../cli/cli-run.js";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { eventually } from "../eventually.js";
-import { EtcdClient } from "./etcd-client.js";
+import { RangeRequest_SortOrder as Order, RangeRequest_SortTarget as Target } from "#proto/etcd";
+import { cli } from "../cli/cli-run.ts";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { eventually } from "../eventually.ts";
+import { EtcdClient } from "./etcd-client.ts";
 
 /** Timeout for a call that transfers tens of megabytes. */
 const SLOW_MS = 120_000;

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Event } from "@quorate/proto/etcd";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { EtcdClient } from "./etcd-client.js";
+import type { Event } from "#proto/etcd";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { EtcdClient } from "./etcd-client.ts";
 
 const bytes = (text: string): Uint8Array => Buffer.from(text);
 const textOf = (value: Uint8Array | undefined): string => Buffer.from(value ?? []).toString();

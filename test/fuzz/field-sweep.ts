@@ -1,8 +1,9 @@
 import type { DescMethod, DescService } from "@bufbuild/protobuf";
 import { Client, credentials, type StatusObject, status } from "@grpc/grpc-js";
-import * as native from "@quorate/proto";
-import * as etcd from "@quorate/proto/etcd";
-import { WAIT_TIMEOUT_MS } from "../eventually.js";
+import * as native from "#proto";
+import { wireErrorCode } from "#proto";
+import * as etcd from "#proto/etcd";
+import { WAIT_TIMEOUT_MS } from "../eventually.ts";
 import {
   counts,
   type FieldPath,
@@ -11,7 +12,7 @@ import {
   type LargeRequests,
   largeFieldsOf,
   lengths,
-} from "./large-fields.js";
+} from "./large-fields.ts";
 
 /** Milliseconds after which a watch-like stream is closed, since it may never send a response. */
 const OBSERVED_MS = 200;
@@ -53,7 +54,7 @@ function send(client: Client, method: DescMethod, request: Buffer, [first]: Fiel
         const [answer] = native.codecOf(native.SessionReplySchema).decode(reply).results;
         const { result } = answer ?? {};
         if (result !== undefined)
-          resolve(result.case === "error" ? String(native.ErrorCode[result.value.code]) : "ok");
+          resolve(result.case === "error" ? String(wireErrorCode(result.value.code)) : "ok");
       } else if (method.methodKind !== "unary") resolve("ok");
     });
     // The same error is also reported by the status event.

@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { connect as dial } from "node:net";
 import { Client, credentials, Metadata, type StatusObject, status } from "@grpc/grpc-js";
-import type { Input } from "./surfaces.js";
+import type { Input } from "./surfaces.ts";
 
 /** A request without a response within this time is considered lost. */
 const RESPONSE_TIMEOUT_MS = 20_000;

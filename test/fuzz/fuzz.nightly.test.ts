@@ -3,9 +3,9 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { findingText, fuzz } from "./fuzz.js";
-import { surfaces } from "./surfaces.js";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { findingText, fuzz } from "./fuzz.ts";
+import { surfaces } from "./surfaces.ts";
 
 /** Inputs per surface. `npm run fuzz` accepts any number. */
 const INPUTS = 1_000;

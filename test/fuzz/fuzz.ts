@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
-import type { LocalCluster } from "../cluster/local-cluster.js";
-import { type Answer, FuzzClient } from "./fuzz-client.js";
-import type { Input, Surface } from "./surfaces.js";
+import type { LocalCluster } from "../cluster/local-cluster.ts";
+import { type Answer, FuzzClient } from "./fuzz-client.ts";
+import type { Input, Surface } from "./surfaces.ts";
 
 /** Maximum inputs in flight. */
 const IN_FLIGHT_MAX = 32;

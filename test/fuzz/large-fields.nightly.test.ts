@@ -1,10 +1,10 @@
-import * as native from "@quorate/proto";
-import * as etcd from "@quorate/proto/etcd";
-import type { Quorate } from "@quorate/sdk";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { sweepFields } from "./field-sweep.js";
-import { LargeRequests } from "./large-fields.js";
+import * as native from "#proto";
+import * as etcd from "#proto/etcd";
+import type { Quorate } from "#sdk";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { sweepFields } from "./field-sweep.ts";
+import { LargeRequests } from "./large-fields.ts";
 
 let cluster: LocalCluster;
 let holder: Quorate;

@@ -1,15 +1,15 @@
 import { readFileSync } from "node:fs";
 import type { MessageInitShape } from "@bufbuild/protobuf";
 import type { ServiceError } from "@grpc/grpc-js";
-import * as native from "@quorate/proto";
-import * as etcd from "@quorate/proto/etcd";
-import { op, type Quorate } from "@quorate/sdk";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { EtcdClient } from "../etcd/etcd-client.js";
-import { sleep, WAIT_TIMEOUT_MS } from "../eventually.js";
-import { sweepFields } from "./field-sweep.js";
-import { LargeRequests } from "./large-fields.js";
+import * as native from "#proto";
+import * as etcd from "#proto/etcd";
+import { op, type Quorate } from "#sdk";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { EtcdClient } from "../etcd/etcd-client.ts";
+import { sleep, WAIT_TIMEOUT_MS } from "../eventually.ts";
+import { sweepFields } from "./field-sweep.ts";
+import { LargeRequests } from "./large-fields.ts";
 
 const MIB = 2 ** 20;
 const VALUES = 500;

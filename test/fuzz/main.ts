@@ -1,10 +1,10 @@
 // Usage: npm run fuzz -- [options]. See --help.
 import yargs from "yargs";
 import { hideBin } from "yargs/helpers";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { EXIT_CODES, fail, wholeNumbers } from "../simulator/commands/arguments.js";
-import { findingText, fuzz } from "./fuzz.js";
-import { surfaces } from "./surfaces.js";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { EXIT_CODES, fail, wholeNumbers } from "../simulator/commands/arguments.ts";
+import { findingText, fuzz } from "./fuzz.ts";
+import { surfaces } from "./surfaces.ts";
 
 /** Number of inputs between progress reports. */
 const STEP = 20_000;

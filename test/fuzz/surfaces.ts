@@ -1,4 +1,5 @@
 import type { DescMethod, DescService } from "@bufbuild/protobuf";
+import * as fc from "fast-check";
 import {
   AuthService,
   ClusterService,
@@ -8,9 +9,8 @@ import {
   SessionService,
   SpaceService,
   WatchService,
-} from "@quorate/proto";
-import * as fc from "fast-check";
-import { bytesOf, damagedBytesOf } from "./messages.js";
+} from "#proto";
+import { bytesOf, damagedBytesOf } from "./messages.ts";
 
 /** Metadata of a call. */
 type Headers = Readonly<Record<string, string | undefined>>;

@@ -1,14 +1,14 @@
 import { once } from "node:events";
 import { Agent, createServer, get } from "node:http";
 import { text } from "node:stream/consumers";
-import { connect, type Quorate } from "@quorate/sdk";
-import { startCluster } from "@quorate/testing";
 import { Pool } from "pg";
 import { expect, it } from "vitest";
-import { longClientTimeouts } from "../cluster/long-timeouts.js";
-import { eventually } from "../eventually.js";
-import { Postgres } from "./postgres.js";
-import { postgresPrograms } from "./postgres-programs.js";
+import { connect, type Quorate } from "#sdk";
+import { startCluster } from "#testing";
+import { longClientTimeouts } from "../cluster/long-timeouts.ts";
+import { eventually } from "../eventually.ts";
+import { Postgres } from "./postgres.ts";
+import { postgresPrograms } from "./postgres-programs.ts";
 
 // A function that threw keeps its fence for a while, and so does every callback of a socket that it opened.
 // Code that only awaits such a socket's results must not inherit that fence.

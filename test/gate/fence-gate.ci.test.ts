@@ -1,16 +1,16 @@
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
-import { connect, fenceGate, type Ownership } from "@quorate/sdk";
-import { startCluster } from "@quorate/testing";
 import { Client, Pool } from "pg";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
-import { root } from "../cli/cli-run.js";
-import { Database } from "../cluster/database.test-support.js";
-import { eventually } from "../eventually.js";
-import { codeBlocks } from "../readme/code-block.js";
-import { Postgres } from "./postgres.js";
-import { postgresPrograms } from "./postgres-programs.js";
+import { connect, fenceGate, type Ownership } from "#sdk";
+import { startCluster } from "#testing";
+import { root } from "../cli/cli-run.ts";
+import { Database } from "../cluster/database.test-support.ts";
+import { eventually } from "../eventually.ts";
+import { codeBlocks } from "../readme/code-block.ts";
+import { Postgres } from "./postgres.ts";
+import { postgresPrograms } from "./postgres-programs.ts";
 
 const old = { key: "/locks/report", token: 7 };
 const next = { key: "/locks/report", token: 12 };

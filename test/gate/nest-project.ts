@@ -2,8 +2,8 @@ import { execFile } from "node:child_process";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { root } from "../cli/cli-run.js";
-import { codeBlocks } from "../readme/code-block.js";
+import { root } from "../cli/cli-run.ts";
+import { codeBlocks } from "../readme/code-block.ts";
 
 const run = promisify(execFile);
 

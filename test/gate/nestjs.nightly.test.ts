@@ -4,13 +4,13 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { fenceGate } from "@quorate/sdk";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { eventually } from "../eventually.js";
-import { createNestProject } from "./nest-project.js";
-import { Postgres } from "./postgres.js";
-import { postgresPrograms } from "./postgres-programs.js";
+import { fenceGate } from "#sdk";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { eventually } from "../eventually.ts";
+import { createNestProject } from "./nest-project.ts";
+import { Postgres } from "./postgres.ts";
+import { postgresPrograms } from "./postgres-programs.ts";
 
 const programs = postgresPrograms();
 

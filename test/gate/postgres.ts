@@ -4,7 +4,7 @@ import { chownSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Pool } from "pg";
-import { eventually } from "../eventually.js";
+import { eventually } from "../eventually.ts";
 
 /** A PostgreSQL server of the test's own, on a Unix socket in a temporary folder. */
 export class Postgres implements AsyncDisposable {

@@ -1,14 +1,14 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { connect, fenceGate, type Lock, type Quorate, QuorateError } from "@quorate/sdk";
-import { startCluster } from "@quorate/testing";
 import { Pool } from "pg";
 import { expect, it } from "vitest";
-import { longClientTimeouts } from "../cluster/long-timeouts.js";
-import { eventually } from "../eventually.js";
-import { Random } from "../simulator/world/random.js";
-import { volume } from "../volume.js";
-import { Postgres } from "./postgres.js";
-import { postgresPrograms } from "./postgres-programs.js";
+import { connect, fenceGate, type Lock, type Quorate, QuorateError } from "#sdk";
+import { startCluster } from "#testing";
+import { longClientTimeouts } from "../cluster/long-timeouts.ts";
+import { eventually } from "../eventually.ts";
+import { Random } from "../simulator/world/random.ts";
+import { volume } from "../volume.ts";
+import { Postgres } from "./postgres.ts";
+import { postgresPrograms } from "./postgres-programs.ts";
 
 const [SEED, TRANSFERS, ACCOUNTS, CALLERS] = [1, volume(400, 2_000), 200, 16];
 

@@ -1,2 +1,2 @@
 // Runs these tests with their full number of cases.
-import "./transfers.ci.test.js";
+import "./transfers.ci.test.ts";

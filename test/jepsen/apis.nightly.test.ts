@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { JepsenRun } from "./jepsen-run.js";
+import { JepsenRun } from "./jepsen-run.ts";
 
 describe("quorate-jepsen --api", () => {
   test("finds no mutual exclusion violation when both APIs contend for locks, with cancelled and retried calls", async () => {

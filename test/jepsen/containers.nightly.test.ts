@@ -1,9 +1,9 @@
 import { spawnSync } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { expect, test, vi } from "vitest";
-import { skipUnless } from "../runbooks/needed-tool.js";
-import { findEngine, IMAGE } from "./engine.js";
-import { JepsenRun } from "./jepsen-run.js";
+import { skipUnless } from "../runbooks/needed-tool.ts";
+import { findEngine, IMAGE } from "./engine.ts";
+import { JepsenRun } from "./jepsen-run.ts";
 
 /** A run creates four containers, and the vfs storage driver copies the whole image for each. */
 const START_TIMEOUT_MS = 600_000;

@@ -6,10 +6,10 @@ import { join } from "node:path";
 import { pipeline } from "node:stream";
 import { createServer } from "node:tls";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { root } from "../cli/cli-run.js";
-import { CertificateFolder } from "../cluster/certificate-folder.js";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { eventually, eventuallyPasses } from "../eventually.js";
+import { root } from "../cli/cli-run.ts";
+import { CertificateFolder } from "../cluster/certificate-folder.ts";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { eventually, eventuallyPasses } from "../eventually.ts";
 
 /** A load that even a busy machine achieves. */
 const LOAD = ["--rate", "20", "--concurrency", "2", "--keys", "2"];

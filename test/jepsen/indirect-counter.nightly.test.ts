@@ -1,6 +1,6 @@
 import { fileURLToPath } from "node:url";
 import { afterEach, expect, it, vi } from "vitest";
-import { JepsenRun } from "./jepsen-run.js";
+import { JepsenRun } from "./jepsen-run.ts";
 
 const WORKLOAD = fileURLToPath(new URL("indirect-counter.mjs", import.meta.url));
 

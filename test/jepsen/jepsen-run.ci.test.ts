@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { JepsenRun } from "./jepsen-run.js";
+import { JepsenRun } from "./jepsen-run.ts";
 
 test("a run that fails to start shows its output in the test's failure", async () => {
   await using run = new JepsenRun("--with", "containers", "--engine", "no-such-engine");

@@ -4,7 +4,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { eventually } from "../eventually.js";
+import { eventually } from "../eventually.ts";
 
 const JEPSEN = fileURLToPath(new URL("../../jepsen-style/dist/main.js", import.meta.url));
 

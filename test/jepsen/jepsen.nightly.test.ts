@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { JepsenRun } from "./jepsen-run.js";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { JepsenRun } from "./jepsen-run.ts";
 
 /** The core workloads, under the most disruptive faults. */
 const HURT = [

@@ -3,7 +3,7 @@ import { cpSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { installQuorate } from "../packages/quorate-package.js";
+import { installQuorate } from "../packages/quorate-package.ts";
 
 const dir = mkdtempSync(join(tmpdir(), "quorate-own-code-"));
 const installed = join(dir, "node_modules/quorate/packages/jepsen-style");

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Installation } from "./installation.js";
-import type { Manual } from "./manual.js";
+import type { Installation } from "./installation.ts";
+import type { Manual } from "./manual.ts";
 
 /** Makes an application's credentials by the manual, and checks that they admit it to its own keys only. */
 export async function connectApplication(installation: Installation, manual: Manual): Promise<void> {

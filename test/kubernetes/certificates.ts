@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { root } from "../simulator/build/bundle.js";
-import { type Installation, retry, run } from "./installation.js";
+import { root } from "../simulator/build/bundle.ts";
+import { type Installation, retry, run } from "./installation.ts";
 
 /**
  * The CAs of a test run. All its Helm releases share them, so TLS does not isolate the clusters from each

@@ -2,7 +2,7 @@
 // write.
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { connect } from "@quorate/sdk";
+import { connect } from "#sdk";
 
 /** One line of the pod's output. */
 export interface ClientStatus {

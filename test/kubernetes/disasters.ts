@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { assertGone, awaitVoters } from "./events.js";
-import { type Installation, retry } from "./installation.js";
-import type { Manual } from "./manual.js";
+import { assertGone, awaitVoters } from "./events.ts";
+import { type Installation, retry } from "./installation.ts";
+import type { Manual } from "./manual.ts";
 
 const ORDINALS = [0, 1, 2];
 

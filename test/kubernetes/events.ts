@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { IPod } from "kubernetes-models/v1/Pod";
-import { type Installation, retry } from "./installation.js";
-import type { Manual } from "./manual.js";
+import { type Installation, retry } from "./installation.ts";
+import type { Manual } from "./manual.ts";
 
 /** Maximum time for a single restarted pod to become ready. Well below the DNS cache TTL of 30 s. */
 const READY_SECONDS_MAX = 10;

@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import yargs from "yargs";
-import { Certificates } from "./certificates.js";
-import { modes, runScenario } from "./scenario.js";
+import { Certificates } from "./certificates.ts";
+import { modes, runScenario } from "./scenario.ts";
 
 const required = (describe: string) => ({ type: "string", demandOption: true, describe }) as const;
 const options = yargs(process.argv.slice(2))

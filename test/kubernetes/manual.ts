@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { root } from "../simulator/build/bundle.js";
-import type { Installation } from "./installation.js";
+import { root } from "../simulator/build/bundle.ts";
+import type { Installation } from "./installation.ts";
 
 /** An operator's working directory, from which the commands of docs/kubernetes.md run as they are printed. */
 export class Manual implements Disposable {

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
-import { root } from "../simulator/build/bundle.js";
-import { connectApplication } from "./application.js";
-import type { Certificates } from "./certificates.js";
-import { checkCopy, copyVolumes, recoverTwice, restoreBackup, restoreSnapshot } from "./disasters.js";
+import { root } from "../simulator/build/bundle.ts";
+import { connectApplication } from "./application.ts";
+import type { Certificates } from "./certificates.ts";
+import { checkCopy, copyVolumes, recoverTwice, restoreBackup, restoreSnapshot } from "./disasters.ts";
 import {
   awaitVoters,
   deleteAllPods,
@@ -14,10 +14,10 @@ import {
   restartOne,
   restartOneByOne,
   scale,
-} from "./events.js";
-import { Installation } from "./installation.js";
-import { Manual } from "./manual.js";
-import { checkStranger } from "./stranger.js";
+} from "./events.ts";
+import { Installation } from "./installation.ts";
+import { Manual } from "./manual.ts";
+import { checkStranger } from "./stranger.ts";
 import {
   awaitLevel,
   changeVersion,
@@ -25,8 +25,8 @@ import {
   rollBackTooFar,
   runUnderQuota,
   upgradeDuringReplacement,
-} from "./upgrades.js";
-import { Workload } from "./workload.js";
+} from "./upgrades.ts";
+import { Workload } from "./workload.ts";
 
 /**
  * What a new installation is given: nothing, its own secrets, or `insecure=true`. The one that is upgraded

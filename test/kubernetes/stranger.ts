@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { openCalls } from "../access/open-calls.js";
-import { STRANGER, standaloneProgram } from "../access/standalone-program.js";
-import type { Installation } from "./installation.js";
+import { openCalls } from "../access/open-calls.ts";
+import { STRANGER, standaloneProgram } from "../access/standalone-program.ts";
+import type { Installation } from "./installation.ts";
 
 /** Calls every port of a node from a pod without credentials, and checks that only the open calls get in. */
 export async function checkStranger(

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { awaitVoters } from "./events.js";
-import { type Installation, retry } from "./installation.js";
+import { awaitVoters } from "./events.ts";
+import { type Installation, retry } from "./installation.ts";
 
 /** Runs a Helm command that restarts all three nodes with `image`, and checks that they keep their data. */
 export async function changeVersion(

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { gzipSync } from "node:zlib";
-import { standaloneProgram } from "../access/standalone-program.js";
-import type { ClientStatus } from "./client-pod.js";
-import { type Installation, retry } from "./installation.js";
+import { standaloneProgram } from "../access/standalone-program.ts";
+import type { ClientStatus } from "./client-pod.ts";
+import { type Installation, retry } from "./installation.ts";
 
 /** Runs a client pod and checks what it observes. */
 export class Workload {

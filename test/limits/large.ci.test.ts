@@ -1,11 +1,11 @@
 import { create } from "@bufbuild/protobuf";
-import { grpcServiceDefinition, KVService, TxnRequestSchema } from "@quorate/proto";
-import { op, type Quorate, TooLarge } from "@quorate/sdk";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { RawClient, Refusal } from "../bad-input/raw-client.js";
-import { expectHealthy } from "../bad-input/unchanged.js";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { eventually, sleep } from "../eventually.js";
+import { grpcServiceDefinition, KVService, TxnRequestSchema } from "#proto";
+import { op, type Quorate, TooLarge } from "#sdk";
+import { RawClient, Refusal } from "../bad-input/raw-client.ts";
+import { expectHealthy } from "../bad-input/unchanged.ts";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { eventually, sleep } from "../eventually.ts";
 
 const kv = grpcServiceDefinition(KVService);
 /** Enough keys that their values together exceed the gRPC message size limit. */

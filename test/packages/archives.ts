@@ -2,8 +2,8 @@ import { execFile } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { ownRuntime } from "./runtimes.js";
-import { use } from "./usage.js";
+import { ownRuntime } from "./runtimes.ts";
+import { use } from "./usage.ts";
 
 const run = promisify(execFile);
 

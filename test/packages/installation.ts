@@ -2,7 +2,7 @@ import { execFile } from "node:child_process";
 import { lstatSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import type { Runtime } from "./runtimes.js";
+import type { Runtime } from "./runtimes.ts";
 
 const run = promisify(execFile);
 

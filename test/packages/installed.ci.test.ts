@@ -5,21 +5,21 @@ import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import { root } from "../cli/cli-run.js";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { eventually } from "../eventually.js";
-import { previousRelease, unpack } from "../promises/released.js";
-import { expectCommandsToWork, HANG_MS } from "../readme/commands.js";
+import { root } from "../cli/cli-run.ts";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { eventually } from "../eventually.ts";
+import { previousRelease, unpack } from "../promises/released.ts";
+import { expectCommandsToWork, HANG_MS } from "../readme/commands.ts";
 import {
   compileExamples,
   expectExampleToWork,
   recipesExample,
   tourExample,
   writeExample,
-} from "../readme/examples.js";
-import { readmeExample } from "../readme/readme-example.js";
-import { loaders } from "./loaders.js";
-import { installQuorate } from "./quorate-package.js";
+} from "../readme/examples.ts";
+import { readmeExample } from "../readme/readme-example.ts";
+import { loaders } from "./loaders.ts";
+import { installQuorate } from "./quorate-package.ts";
 
 // Uses the packed package `quorate` in one project, in every way that it can be loaded. The servers come from
 // that package too.

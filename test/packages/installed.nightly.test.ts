@@ -1,2 +1,2 @@
 // Runs these tests with the examples of every release.
-import "./installed.ci.test.js";
+import "./installed.ci.test.ts";

@@ -4,11 +4,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { promisify } from "node:util";
-import { codeBlocks } from "../readme/code-block.js";
-import { type Installation, install } from "./installation.js";
-import { useFromNext } from "./next-app.js";
-import { ownRuntime, type Runtime, withoutCompiler, withPackageManager } from "./runtimes.js";
-import { use } from "./usage.js";
+import { codeBlocks } from "../readme/code-block.ts";
+import { type Installation, install } from "./installation.ts";
+import { useFromNext } from "./next-app.ts";
+import { ownRuntime, type Runtime, withoutCompiler, withPackageManager } from "./runtimes.ts";
+import { use } from "./usage.ts";
 
 // `npm run installs [PART…]`: installs and uses the packages in empty folders, on a PATH without a compiler.
 // A git URL installs the last commit. It is not part of `npm test`, because it needs a registry and a POSIX

@@ -2,8 +2,8 @@ import { execFile } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import type { Runtime } from "./runtimes.js";
-import { withDevCluster, withProgram } from "./usage.js";
+import type { Runtime } from "./runtimes.ts";
+import { withDevCluster, withProgram } from "./usage.ts";
 
 const run = promisify(execFile);
 

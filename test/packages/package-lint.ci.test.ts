@@ -6,7 +6,7 @@ import { promisify } from "node:util";
 import { checkPackage, createPackageFromTarballData } from "@arethetypeswrong/core";
 import { publint } from "publint";
 import { expect, it, onTestFinished } from "vitest";
-import { quorateArchive } from "./quorate-package.js";
+import { quorateArchive } from "./quorate-package.ts";
 
 const root = join(import.meta.dirname, "../..");
 

@@ -2,7 +2,7 @@ import { execFile } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { installDependencies } from "./dependencies.js";
+import { installDependencies } from "./dependencies.ts";
 
 const run = promisify(execFile);
 const root = join(import.meta.dirname, "../..");

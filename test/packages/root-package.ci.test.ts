@@ -13,9 +13,9 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { commonJsResults, runAsCommonJs } from "./commonjs.js";
-import { installQuorate } from "./quorate-package.js";
-import { typeErrors } from "./type-check.js";
+import { commonJsResults, runAsCommonJs } from "./commonjs.ts";
+import { installQuorate } from "./quorate-package.ts";
+import { typeErrors } from "./type-check.ts";
 
 // Tests the `quorate` package as npm builds it for an archive or a git URL, installed without the optional
 // SQLite dependency.

@@ -1,6 +1,6 @@
 import { execSync } from "node:child_process";
 import { expect, it } from "vitest";
-import { root } from "../cli/cli-run.js";
+import { root } from "../cli/cli-run.ts";
 
 it("the SBOM lists installed and bundled packages, and no build tools", () => {
   const sbom: { components: { name: string }[] } = JSON.parse(

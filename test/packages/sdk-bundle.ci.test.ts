@@ -1,7 +1,7 @@
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
-import { connect } from "@quorate/sdk";
 import { expect, it } from "vitest";
+import { connect } from "#sdk";
 
 const entryPoints = ["", "/grpc-resolver", "/openfeature", "/opentelemetry"].map(
   (path) => `@quorate/sdk${path}`,

@@ -12,10 +12,10 @@ import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { withGrowingTimeout } from "../eventually.js";
-import { commonJsResults, runAsCommonJs } from "./commonjs.js";
-import { installDependencies } from "./dependencies.js";
-import { typeErrors } from "./type-check.js";
+import { withGrowingTimeout } from "../eventually.ts";
+import { commonJsResults, runAsCommonJs } from "./commonjs.ts";
+import { installDependencies } from "./dependencies.ts";
+import { typeErrors } from "./type-check.ts";
 
 // Tests the SDK and the testing package outside the repository, installed as the manual describes.
 

@@ -3,9 +3,9 @@ import { once } from "node:events";
 import { mkdtempSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { root } from "../cli/cli-run.js";
-import { readmeExample } from "../readme/readme-example.js";
-import type { Runtime } from "./runtimes.js";
+import { root } from "../cli/cli-run.ts";
+import { readmeExample } from "../readme/readme-example.ts";
+import type { Runtime } from "./runtimes.ts";
 
 const run = promisify(execFile);
 

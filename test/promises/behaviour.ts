@@ -1,11 +1,11 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { commandLine } from "../cli/cli-run.js";
-import { sdkOf, serverOf } from "./checkout.js";
-import { SingleNode } from "./node.js";
-import { probes, type Subject } from "./probes.js";
-import { type Broken, placeOf } from "./released.js";
+import { commandLine } from "../cli/cli-run.ts";
+import { sdkOf, serverOf } from "./checkout.ts";
+import { SingleNode } from "./node.ts";
+import { probes, type Subject } from "./probes.ts";
+import { type Broken, placeOf } from "./released.ts";
 
 /** Name of the file that stores a release's probe results. */
 export const BEHAVIOUR_FILE = "behaviour.json";

@@ -3,9 +3,9 @@ import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
-import type * as Sdk from "@quorate/sdk";
-import { root } from "../cli/cli-run.js";
-import { unpack } from "./released.js";
+import type * as Sdk from "#sdk";
+import { root } from "../cli/cli-run.ts";
+import { unpack } from "./released.ts";
 
 const git = (...args: string[]): string => execFileSync("git", args, { cwd: root, encoding: "utf8" });
 

@@ -2,13 +2,13 @@ import { createHash } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { Compacted, connect, type DetachedLock, type Entry, type Quorate } from "@quorate/sdk";
-import { longClientTimeouts } from "../cluster/long-timeouts.js";
-import { brokenEtcdData, ETCD_EXPECTED } from "./etcd-data.js";
-import { SingleNode } from "./node.js";
-import { type Broken, placeOf, unpack } from "./released.js";
-import { brokenReplay } from "./replay.js";
-import { brokenWebLocks, type WebLocks } from "./web-locks.js";
+import { Compacted, connect, type DetachedLock, type Entry, type Quorate } from "#sdk";
+import { longClientTimeouts } from "../cluster/long-timeouts.ts";
+import { brokenEtcdData, ETCD_EXPECTED } from "./etcd-data.ts";
+import { SingleNode } from "./node.ts";
+import { type Broken, placeOf, unpack } from "./released.ts";
+import { brokenReplay } from "./replay.ts";
+import { brokenWebLocks, type WebLocks } from "./web-locks.ts";
 
 type Json = Readonly<Record<string, unknown>>;
 

@@ -1,4 +1,4 @@
-import type { Broken } from "./released.js";
+import type { Broken } from "./released.ts";
 
 /**
  * Returns the breaks that the changelog names in its sections above that of the previous version. A break is

@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { unusedPort } from "../free-ports.js";
-import { runCommand, SingleNode } from "./node.js";
+import { unusedPort } from "../free-ports.ts";
+import { runCommand, SingleNode } from "./node.ts";
 
 /** Name of the file in an archive that lists the data stored through the etcd API. */
 export const ETCD_EXPECTED = "etcd-expected.json";

@@ -1,12 +1,12 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { root } from "../cli/cli-run.js";
-import { brokenBehaviour } from "./behaviour.js";
-import { deliberateBreaks, withoutDeliberate } from "./deliberate-breaks.js";
-import { linesOf, previousRelease, releasedVersions } from "./released.js";
-import { brokenSurface, type Surface } from "./surface.js";
-import { causesIn } from "./types.js";
+import { root } from "../cli/cli-run.ts";
+import { brokenBehaviour } from "./behaviour.ts";
+import { deliberateBreaks, withoutDeliberate } from "./deliberate-breaks.ts";
+import { linesOf, previousRelease, releasedVersions } from "./released.ts";
+import { brokenSurface, type Surface } from "./surface.ts";
+import { causesIn } from "./types.ts";
 
 const before: Surface = {
   commands: { get: ["<1>", "--revision"], stat: ["<1>"] },

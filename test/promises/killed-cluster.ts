@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Quorate } from "@quorate/sdk";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { messageOf } from "./data.js";
-import { type Broken, placeOf, unpack } from "./released.js";
+import type { Quorate } from "#sdk";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { messageOf } from "./data.ts";
+import { type Broken, placeOf, unpack } from "./released.ts";
 
 /** The directories of three nodes that were killed under load, and `expected.json`. */
 export const CLUSTER_FILE = "cluster.tar.gz";

@@ -1,14 +1,14 @@
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { root } from "../cli/cli-run.js";
-import { BEHAVIOUR_FILE, behaviourOf, brokenBehaviour } from "./behaviour.js";
-import { brokenData } from "./data.js";
-import { deliberateBreaks, withoutDeliberate } from "./deliberate-breaks.js";
-import { brokenCluster, CLUSTER_FILE } from "./killed-cluster.js";
-import { SingleNode } from "./node.js";
-import { record } from "./record.js";
-import { recordCluster } from "./record-cluster.js";
+import { root } from "../cli/cli-run.ts";
+import { BEHAVIOUR_FILE, behaviourOf, brokenBehaviour } from "./behaviour.ts";
+import { brokenData } from "./data.ts";
+import { deliberateBreaks, withoutDeliberate } from "./deliberate-breaks.ts";
+import { brokenCluster, CLUSTER_FILE } from "./killed-cluster.ts";
+import { SingleNode } from "./node.ts";
+import { record } from "./record.ts";
+import { recordCluster } from "./record-cluster.ts";
 import {
   type Broken,
   linesOf,
@@ -17,10 +17,10 @@ import {
   type Released,
   releasedVersions,
   unpack,
-} from "./released.js";
-import { brokenSurface, type Surface, surfaceOf } from "./surface.js";
-import { brokenTypes } from "./types.js";
-import { brokenWire } from "./wire.js";
+} from "./released.ts";
+import { brokenSurface, type Surface, surfaceOf } from "./surface.ts";
+import { brokenTypes } from "./types.ts";
+import { brokenWire } from "./wire.ts";
 
 // Prints one line for each incompatibility with the programs of the previous release or the data of any
 // release, and where the old behaviour is recorded.

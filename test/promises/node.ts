@@ -1,16 +1,11 @@
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
-import {
-  assignPorts,
-  listenFlags,
-  type NodePorts,
-  PORTS_PER_NODE,
-} from "@quorate/common/launcher/node-ports";
-import { probeReadiness } from "@quorate/common/launcher/readiness";
-import { CLI } from "../cli/cli-run.js";
-import { SERVER, ServerRun } from "../cluster/server-run.js";
-import { eventually } from "../eventually.js";
-import { freePorts } from "../free-ports.js";
+import { assignPorts, listenFlags, type NodePorts, PORTS_PER_NODE } from "#common/launcher/node-ports";
+import { probeReadiness } from "#common/launcher/readiness";
+import { CLI } from "../cli/cli-run.ts";
+import { SERVER, ServerRun } from "../cluster/server-run.ts";
+import { eventually } from "../eventually.ts";
+import { freePorts } from "../free-ports.ts";
 
 /** Startup timeout in milliseconds, generous enough for busy test machines. */
 const START_MS = 120_000;

@@ -1,4 +1,4 @@
-import type { Quorate } from "@quorate/sdk";
+import type { Quorate } from "#sdk";
 
 /** The SDK and the command line of one version, connected to a server of that version. */
 export interface Subject {

@@ -1,13 +1,13 @@
 import { cpSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Quorate } from "@quorate/sdk";
-import { root } from "../cli/cli-run.js";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { longClientTimeouts } from "../cluster/long-timeouts.js";
-import { eventually } from "../eventually.js";
-import { sdkOf, serverOf } from "./checkout.js";
-import { type Answers, CLUSTER_FILE } from "./killed-cluster.js";
-import { pack, placeOf } from "./released.js";
+import type { Quorate } from "#sdk";
+import { root } from "../cli/cli-run.ts";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { longClientTimeouts } from "../cluster/long-timeouts.ts";
+import { eventually } from "../eventually.ts";
+import { sdkOf, serverOf } from "./checkout.ts";
+import { type Answers, CLUSTER_FILE } from "./killed-cluster.ts";
+import { pack, placeOf } from "./released.ts";
 
 const LEASE_TTL_MS = 600_000;
 /** How long to wait for a lock that may be granted. The first release has no `tryLock`. */

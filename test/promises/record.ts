@@ -1,10 +1,10 @@
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
-import { root } from "../cli/cli-run.js";
-import { recipesText } from "../docs/recipes-text.js";
-import { pack } from "./released.js";
-import { writeSampleData } from "./sample-data.js";
-import type { Surface } from "./surface.js";
+import { root } from "../cli/cli-run.ts";
+import { recipesText } from "../docs/recipes-text.ts";
+import { pack } from "./released.ts";
+import { writeSampleData } from "./sample-data.ts";
+import type { Surface } from "./surface.ts";
 
 /**
  * Matches private, protected and symbol-keyed class members, which would make TypeScript treat two versions

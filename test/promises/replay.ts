@@ -1,11 +1,11 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import type * as Codec from "../../server/src/codec/command-codec.js";
-import type * as Inspection from "../../server/src/repair/state-inspection.js";
-import type * as Machine from "../../server/src/state-machine/index.js";
-import type * as LogScan from "../../server/src/storage/log/log-scan.js";
-import { root } from "../cli/cli-run.js";
-import { moduleOf } from "./checkout.js";
+import type * as Codec from "../../server/src/codec/command-codec.ts";
+import type * as Inspection from "../../server/src/repair/state-inspection.ts";
+import type * as Machine from "../../server/src/state-machine/index.ts";
+import type * as LogScan from "../../server/src/storage/log/log-scan.ts";
+import { root } from "../cli/cli-run.ts";
+import { moduleOf } from "./checkout.ts";
 
 const { decodeBatch } = await moduleOf<typeof Codec>(root, "server/dist/codec/command-codec.js");
 const { inspectState } = await moduleOf<typeof Inspection>(root, "server/dist/repair/state-inspection.js");

@@ -1,11 +1,11 @@
 import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { SERVER } from "../cluster/server-run.js";
-import { eventually, eventuallyPasses, sleep } from "../eventually.js";
-import { checkoutOf, sdkOf, serverOf } from "./checkout.js";
-import { previousRelease } from "./released.js";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { SERVER } from "../cluster/server-run.ts";
+import { eventually, eventuallyPasses, sleep } from "../eventually.ts";
+import { checkoutOf, sdkOf, serverOf } from "./checkout.ts";
+import { previousRelease } from "./released.ts";
 
 const BUILD_MAX_MS = 900_000;
 

@@ -1,10 +1,10 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { connect, type Quorate } from "@quorate/sdk";
-import { contents } from "./data.js";
-import { allKeys, ETCD_EXPECTED, type EtcdExpected, type Post, withNode } from "./etcd-data.js";
-import { runCommand } from "./node.js";
-import { writeWebLocks } from "./web-locks.js";
+import { connect, type Quorate } from "#sdk";
+import { contents } from "./data.ts";
+import { allKeys, ETCD_EXPECTED, type EtcdExpected, type Post, withNode } from "./etcd-data.ts";
+import { runCommand } from "./node.ts";
+import { writeWebLocks } from "./web-locks.ts";
 
 /** Small limits, so that the log and the history are compacted. */
 const FLAGS =

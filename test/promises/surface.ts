@@ -1,15 +1,15 @@
 import { once } from "node:events";
 import { createServer } from "node:net";
-import { connect } from "@quorate/sdk";
-import type { Catalogue, Command } from "../../cli/src/command.js";
-import type { environment } from "../../cli/src/command-line/help.js";
-import type { optionDefinitions } from "../../server/src/options/server-options.js";
-import { commandLine } from "../cli/cli-run.js";
-import { longClientTimeouts } from "../cluster/long-timeouts.js";
-import { cases } from "./cases.js";
-import { moduleOf } from "./checkout.js";
-import type { SingleNode } from "./node.js";
-import { type Broken, placeOf } from "./released.js";
+import { connect } from "#sdk";
+import type { Catalogue, Command } from "../../cli/src/command.ts";
+import type { environment } from "../../cli/src/command-line/help.ts";
+import type { optionDefinitions } from "../../server/src/options/server-options.ts";
+import { commandLine } from "../cli/cli-run.ts";
+import { longClientTimeouts } from "../cluster/long-timeouts.ts";
+import { cases } from "./cases.ts";
+import { moduleOf } from "./checkout.ts";
+import type { SingleNode } from "./node.ts";
+import { type Broken, placeOf } from "./released.ts";
 
 /** The names that scripts, configuration and dashboards depend on. Only additions are allowed. */
 export interface Surface {

@@ -2,9 +2,9 @@ import { execFile } from "node:child_process";
 import { existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { root } from "../cli/cli-run.js";
-import { codeBlocks } from "../readme/code-block.js";
-import { type Broken, placeOf } from "./released.js";
+import { root } from "../cli/cli-run.ts";
+import { codeBlocks } from "../readme/code-block.ts";
+import { type Broken, placeOf } from "./released.ts";
 
 const run = promisify(execFile);
 
@@ -85,7 +85,7 @@ function allowNewCodes(declarations: string): void {
   const text = readFileSync(file, "utf8");
   const grown = text.replace(
     /(export type QuorateErrorCode = [^;]*);/,
-    '$1 | import("@quorate/sdk").QuorateErrorCode;',
+    '$1 | import("#sdk").QuorateErrorCode;',
   );
   writeFileSync(file, grown);
 }

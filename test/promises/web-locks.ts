@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { isDeepStrictEqual } from "node:util";
-import { connect, type Ownership, type Quorate, type WebLock } from "@quorate/sdk";
-import { longClientTimeouts } from "../cluster/long-timeouts.js";
+import { connect, type Ownership, type Quorate, type WebLock } from "#sdk";
+import { longClientTimeouts } from "../cluster/long-timeouts.ts";
 
 /** The Web Locks in a release's data, and the result of `query` when they were stored. */
 export interface WebLocks {

@@ -1,8 +1,8 @@
 import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { root } from "../cli/cli-run.js";
-import { type Broken, placeOf } from "./released.js";
+import { root } from "../cli/cli-run.ts";
+import { type Broken, placeOf } from "./released.ts";
 
 const run = promisify(execFile);
 const wire = JSON.stringify({ version: "v2", breaking: { use: ["WIRE"] } });

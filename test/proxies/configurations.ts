@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { root } from "../cli/cli-run.js";
+import { root } from "../cli/cli-run.ts";
 
 /** What a reader of the manual has to fill in. */
 export interface Site {

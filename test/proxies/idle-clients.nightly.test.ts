@@ -1,9 +1,9 @@
-import { connect } from "@quorate/sdk";
 import { it } from "vitest";
-import { IdleFleet } from "../bench/load/idle-fleet.js";
-import { sleep, WAIT_TIMEOUT_MS } from "../eventually.js";
-import { DialCounter } from "./dial-counter.js";
-import { startProxiedCluster } from "./proxied-cluster.js";
+import { connect } from "#sdk";
+import { IdleFleet } from "../bench/load/idle-fleet.ts";
+import { sleep, WAIT_TIMEOUT_MS } from "../eventually.ts";
+import { DialCounter } from "./dial-counter.ts";
+import { startProxiedCluster } from "./proxied-cluster.ts";
 
 const CLIENTS = 150;
 /** Time for new clients to open their spares in turn, and to repeat the dials that a busy machine has delayed. */

@@ -1,10 +1,10 @@
 import { once } from "node:events";
 import { connect as connectHttp2 } from "node:http2";
 import { setTimeout as sleep } from "node:timers/promises";
-import { connect } from "@quorate/sdk";
 import { it } from "vitest";
-import { eventually, WAIT_TIMEOUT_MS } from "../eventually.js";
-import { startProxiedCluster } from "./proxied-cluster.js";
+import { connect } from "#sdk";
+import { eventually, WAIT_TIMEOUT_MS } from "../eventually.ts";
+import { startProxiedCluster } from "./proxied-cluster.ts";
 
 // Checks what test/simulator/network/proxy.ts assumes about each path.
 const models = [

@@ -1,17 +1,17 @@
 import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { TlsOptions } from "@quorate/sdk";
-import { TcpProxy } from "@quorate/testing/network";
 import type { TestContext } from "vitest";
-import { spawnFollower } from "../bench/systems/follower.js";
-import { CertificateFolder } from "../cluster/certificate-folder.js";
-import { accepts, LocalCluster } from "../cluster/local-cluster.js";
-import { SERVER } from "../cluster/server-run.js";
-import { eventually } from "../eventually.js";
-import { freePorts } from "../free-ports.js";
-import { haproxyConfiguration, haproxyHttpConfiguration, nginxConfiguration } from "./configurations.js";
-import { proxyProgram } from "./proxy-programs.js";
+import type { TlsOptions } from "#sdk";
+import { TcpProxy } from "#testing/network";
+import { spawnFollower } from "../bench/systems/follower.ts";
+import { CertificateFolder } from "../cluster/certificate-folder.ts";
+import { accepts, LocalCluster } from "../cluster/local-cluster.ts";
+import { SERVER } from "../cluster/server-run.ts";
+import { eventually } from "../eventually.ts";
+import { freePorts } from "../free-ports.ts";
+import { haproxyConfiguration, haproxyHttpConfiguration, nginxConfiguration } from "./configurations.ts";
+import { proxyProgram } from "./proxy-programs.ts";
 
 const proxies = {
   nginx: { program: "nginx", ports: 3, configuration: nginxConfiguration, args: ["-e", "stderr", "-c"] },

@@ -1,7 +1,7 @@
-import { connect } from "@quorate/sdk";
 import { expect, it } from "vitest";
-import { WAIT_TIMEOUT_MS } from "../eventually.js";
-import { startProxiedCluster } from "./proxied-cluster.js";
+import { connect } from "#sdk";
+import { WAIT_TIMEOUT_MS } from "../eventually.ts";
+import { startProxiedCluster } from "./proxied-cluster.ts";
 
 const patient = {
   connectTimeoutMs: WAIT_TIMEOUT_MS,

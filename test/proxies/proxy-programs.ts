@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { isInstalled } from "../etcd/ecosystem/programs.js";
+import { isInstalled } from "../etcd/ecosystem/programs.ts";
 
 type ProxyName = "nginx" | "haproxy";
 

@@ -3,9 +3,9 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { expect } from "vitest";
-import { root } from "../cli/cli-run.js";
-import { onFastMachine } from "../cli/doctor-report.js";
-import { codeBlocks } from "./code-block.js";
+import { root } from "../cli/cli-run.ts";
+import { onFastMachine } from "../cli/doctor-report.ts";
+import { codeBlocks } from "./code-block.ts";
 
 /** Ends a command that hangs. */
 export const HANG_MS = 240_000;

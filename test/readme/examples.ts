@@ -3,11 +3,11 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { expect } from "vitest";
-import { root } from "../cli/cli-run.js";
-import { recipesText } from "../docs/recipes-text.js";
-import { examplesOf } from "./code-block.js";
-import { HANG_MS } from "./commands.js";
-import { ENDPOINTS, type Example } from "./readme-example.js";
+import { root } from "../cli/cli-run.ts";
+import { recipesText } from "../docs/recipes-text.ts";
+import { examplesOf } from "./code-block.ts";
+import { HANG_MS } from "./commands.ts";
+import { ENDPOINTS, type Example } from "./readme-example.ts";
 
 const run = promisify(execFile);
 

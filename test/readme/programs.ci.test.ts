@@ -2,11 +2,11 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { root } from "../cli/cli-run.js";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { installQuorate } from "../packages/quorate-package.js";
-import { compileExamples, expectExampleToWork, tourExample, writeExample } from "./examples.js";
-import { readmeExample } from "./readme-example.js";
+import { root } from "../cli/cli-run.ts";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { installQuorate } from "../packages/quorate-package.ts";
+import { compileExamples, expectExampleToWork, tourExample, writeExample } from "./examples.ts";
+import { readmeExample } from "./readme-example.ts";
 
 const readme = join(root, "README.md");
 

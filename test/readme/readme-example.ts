@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { examplesOf } from "./code-block.js";
+import { examplesOf } from "./code-block.ts";
 
 /** The endpoints of a local cluster, as they appear in README's program. */
 const PRINTED_ENDPOINTS = '"127.0.0.1:7400,127.0.0.1:7410,127.0.0.1:7420"';

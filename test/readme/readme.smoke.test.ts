@@ -1,8 +1,8 @@
 import { join } from "node:path";
 import { it } from "vitest";
-import { root } from "../cli/cli-run.js";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { expectCommandsToWork } from "./commands.js";
+import { root } from "../cli/cli-run.ts";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { expectCommandsToWork } from "./commands.ts";
 
 it("README's commands work in a clone, from top to bottom", async () => {
   await using cluster = await LocalCluster.start();

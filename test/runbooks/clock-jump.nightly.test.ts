@@ -1,9 +1,9 @@
 import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { Machines } from "./machines.js";
-import { FAKETIME, skipUnless } from "./needed-tool.js";
-import { Page } from "./page.js";
+import { Machines } from "./machines.ts";
+import { FAKETIME, skipUnless } from "./needed-tool.ts";
+import { Page } from "./page.ts";
 
 it("a clock that jumps: the node refuses tokens until the clock is set", async (context) => {
   skipUnless(existsSync(FAKETIME), context, "faketime, which sets a clock, is not installed");

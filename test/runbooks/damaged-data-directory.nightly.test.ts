@@ -1,8 +1,8 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { it } from "vitest";
-import { Machines } from "./machines.js";
-import { Page } from "./page.js";
+import { Machines } from "./machines.ts";
+import { Page } from "./page.ts";
 
 it("a corrupt data directory: the node is replaced by a new member that replicates all data", async () => {
   await using machines = await Machines.start();

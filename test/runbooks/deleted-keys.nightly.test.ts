@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { Machines } from "./machines.js";
-import { Page } from "./page.js";
+import { Machines } from "./machines.ts";
+import { Page } from "./page.ts";
 
 it("a deleted subtree comes back from the history, and nothing else changes", async () => {
   await using machines = await Machines.start();

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { daysAgo } from "./earlier-clock.js";
-import { Machines } from "./machines.js";
-import { Page } from "./page.js";
+import { daysAgo } from "./earlier-clock.ts";
+import { Machines } from "./machines.ts";
+import { Page } from "./page.ts";
 
 const page = new Page("expired-certificate");
 

@@ -1,11 +1,11 @@
 import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { it } from "vitest";
-import { SmallDisk } from "../cluster/small-disk.js";
-import { eventually } from "../eventually.js";
-import { Machines } from "./machines.js";
-import { skipUnless } from "./needed-tool.js";
-import { Page } from "./page.js";
+import { SmallDisk } from "../cluster/small-disk.ts";
+import { eventually } from "../eventually.ts";
+import { Machines } from "./machines.ts";
+import { skipUnless } from "./needed-tool.ts";
+import { Page } from "./page.ts";
 
 const MIB = 1_048_576;
 

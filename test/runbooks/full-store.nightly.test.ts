@@ -1,6 +1,6 @@
 import { it } from "vitest";
-import { Machines } from "./machines.js";
-import { Page } from "./page.js";
+import { Machines } from "./machines.ts";
+import { Page } from "./page.ts";
 
 const KIB = 1024;
 

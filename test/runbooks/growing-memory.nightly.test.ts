@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { Machines } from "./machines.js";
-import { Page } from "./page.js";
+import { Machines } from "./machines.ts";
+import { Page } from "./page.ts";
 
 it("growing memory: the runbook identifies the node with the most clients, and restarts it safely", async () => {
   await using machines = await Machines.start();

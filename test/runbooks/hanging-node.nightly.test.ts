@@ -1,7 +1,7 @@
 import { it } from "vitest";
-import { eventuallyPasses } from "../eventually.js";
-import { Machines } from "./machines.js";
-import { Page } from "./page.js";
+import { eventuallyPasses } from "../eventually.ts";
+import { Machines } from "./machines.ts";
+import { Page } from "./page.ts";
 
 it("a hung leader: the node is killed, and restarts with all its data", async () => {
   await using machines = await Machines.start();

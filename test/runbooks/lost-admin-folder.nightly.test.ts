@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { Machines } from "./machines.js";
-import { Page } from "./page.js";
+import { Machines } from "./machines.ts";
+import { Page } from "./page.ts";
 
 it("a lost admin folder is rebuilt from the nodes, keeps a balancer's name, and can add a node", async () => {
   await using machines = await Machines.start();

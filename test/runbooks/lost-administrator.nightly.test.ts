@@ -1,10 +1,10 @@
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { Unauthenticated } from "@quorate/sdk";
 import { expect, it } from "vitest";
-import { WAIT_TIMEOUT_MS } from "../eventually.js";
-import { Machines } from "./machines.js";
-import { Page } from "./page.js";
+import { Unauthenticated } from "#sdk";
+import { WAIT_TIMEOUT_MS } from "../eventually.ts";
+import { Machines } from "./machines.ts";
+import { Page } from "./page.ts";
 
 it("a lost administrator token: an operator with machine access creates a new one, once, and it is audited", async () => {
   await using machines = await Machines.start({ "audit-log": "/var/lib/quorate/audit.log" });

@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseEnv } from "node:util";
-import { ServerRun } from "../cluster/server-run.js";
+import { ServerRun } from "../cluster/server-run.ts";
 
 /** Simulates a runbook machine, with a folder for its files and a `quorate` service. */
 export class Machine {

@@ -7,15 +7,15 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { text } from "node:stream/consumers";
-import { variableNameOf } from "@quorate/common/variables";
-import { type ConnectOptions, connect, type Quorate } from "@quorate/sdk";
 import { expect } from "vitest";
-import { installCommand } from "../cli/cli-run.js";
-import { eventually, eventuallyPasses } from "../eventually.js";
-import { unusedPort } from "../free-ports.js";
-import { Machine } from "./machine.js";
-import { Page, type PageCommand } from "./page.js";
-import { installStandIns } from "./stand-ins.js";
+import { variableNameOf } from "#common/variables";
+import { type ConnectOptions, connect, type Quorate } from "#sdk";
+import { installCommand } from "../cli/cli-run.ts";
+import { eventually, eventuallyPasses } from "../eventually.ts";
+import { unusedPort } from "../free-ports.ts";
+import { Machine } from "./machine.ts";
+import { Page, type PageCommand } from "./page.ts";
+import { installStandIns } from "./stand-ins.ts";
 
 const FOUNDERS = ["n1", "n2", "n3"];
 /** The machine nN has the address 10.0.0.N. Those besides the founders' start out empty. */

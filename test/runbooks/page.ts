@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { root } from "../cli/cli-run.js";
-import { codeBlocks } from "../readme/code-block.js";
-import { pastes } from "./pastes.js";
+import { root } from "../cli/cli-run.ts";
+import { codeBlocks } from "../readme/code-block.ts";
+import { pastes } from "./pastes.ts";
 
 /** A command exactly as it appears in a runbook. */
 export interface PageCommand {

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { cli, root } from "../cli/cli-run.js";
+import { cli, root } from "../cli/cli-run.ts";
 
 const pages = readdirSync(join(root, "docs/runbooks")).filter((page) => page !== "README.md");
 

@@ -1,7 +1,7 @@
 import { rmSync } from "node:fs";
 import { it } from "vitest";
-import { Machines } from "./machines.js";
-import { Page } from "./page.js";
+import { Machines } from "./machines.ts";
+import { Page } from "./page.ts";
 
 const page = new Page("quorum-lost");
 

@@ -2,10 +2,10 @@ import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { readdirSync } from "node:fs";
 import { expect, it } from "vitest";
-import { eventually, sleep } from "../eventually.js";
-import { Machines } from "./machines.js";
-import { skipUnless } from "./needed-tool.js";
-import { Page } from "./page.js";
+import { eventually, sleep } from "../eventually.ts";
+import { Machines } from "./machines.ts";
+import { skipUnless } from "./needed-tool.ts";
+import { Page } from "./page.ts";
 
 const hasStrace = spawnSync("strace", ["--version"], { stdio: "ignore" }).status === 0;
 

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { eventually } from "../eventually.js";
-import { Machines } from "./machines.js";
-import { Page } from "./page.js";
+import { eventually } from "../eventually.ts";
+import { Machines } from "./machines.ts";
+import { Page } from "./page.ts";
 
 it("the holder of a stuck lock is removed, and the first waiter acquires it", async () => {
   await using machines = await Machines.start();

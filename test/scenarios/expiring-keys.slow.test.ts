@@ -1,6 +1,6 @@
-import { op } from "@quorate/sdk";
 import { describe, expect, it } from "vitest";
-import { scenario } from "../simulator/scripts/scenario.js";
+import { op } from "#sdk";
+import { scenario } from "../simulator/scripts/scenario.ts";
 
 const TTL_MS = 10_000;
 const YEAR_MS = 366 * 86_400_000;

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { scenario } from "../simulator/scripts/scenario.js";
+import { scenario } from "../simulator/scripts/scenario.ts";
 
 it("a write through any node is visible through every node", () =>
   scenario(async ({ cluster, connect }) => {

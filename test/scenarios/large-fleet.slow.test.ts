@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { scenario } from "../simulator/scripts/scenario.js";
+import { scenario } from "../simulator/scripts/scenario.ts";
 
 /** More than the 256 sessions up to which clients follow the leader. */
 const MANY = 300;

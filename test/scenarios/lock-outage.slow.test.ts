@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { scenario } from "../simulator/scripts/scenario.js";
+import { scenario } from "../simulator/scripts/scenario.ts";
 
 // The table "A lock during an outage" in docs/guarantees.md. Each outage returns the function that ends it.
 const outages = {

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { scenario } from "../simulator/scripts/scenario.js";
+import { scenario } from "../simulator/scripts/scenario.ts";
 
 const MINUTE_MS = 60_000;
 const YEAR_MS = 365 * 86_400_000;

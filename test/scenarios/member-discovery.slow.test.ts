@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { scenario } from "../simulator/scripts/scenario.js";
-import { Footprint } from "../simulator/world/footprint.js";
+import { scenario } from "../simulator/scripts/scenario.ts";
+import { Footprint } from "../simulator/world/footprint.ts";
 
 // A session's stream reports the members. A client without one lists them when a node has served it.
 

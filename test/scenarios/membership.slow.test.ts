@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { scenario } from "../simulator/scripts/scenario.js";
+import { scenario } from "../simulator/scripts/scenario.ts";
 
 /** Writes without a pause until the returned function is called, which checks that no write failed or was lost. */
 async function underLoad({ connect }, timeoutMs = 20_000): Promise<() => Promise<void>> {

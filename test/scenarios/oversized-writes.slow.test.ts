@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { scenario } from "../simulator/scripts/scenario.js";
+import { scenario } from "../simulator/scripts/scenario.ts";
 
 const MIB = 1024 * 1024;
 const value = (mebibytes) => new Uint8Array(mebibytes * MIB);

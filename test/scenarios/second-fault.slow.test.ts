@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { scenario } from "../simulator/scripts/scenario.js";
+import { scenario } from "../simulator/scripts/scenario.ts";
 
 // An outage of a few seconds makes the clients patient for several seconds.
 

@@ -1,6 +1,6 @@
-import { ErrorCode } from "@quorate/proto";
 import { expect, it } from "vitest";
-import { scenario } from "../simulator/scripts/scenario.js";
+import { ErrorCode } from "#proto";
+import { scenario } from "../simulator/scripts/scenario.ts";
 
 /** Larger than any batch of heartbeats. */
 const WRITE_BYTES_MAX = 8_000;

@@ -1,8 +1,8 @@
-import type { Path } from "../simulator/network/paths.js";
-import { scenario } from "../simulator/scripts/scenario.js";
-import type { Scene } from "../simulator/scripts/script-run.js";
-import type { Observed, ScriptedClient } from "../simulator/scripts/scripted-client.js";
-import type { Traffic } from "../simulator/scripts/traffic.js";
+import type { Path } from "../simulator/network/paths.ts";
+import { scenario } from "../simulator/scripts/scenario.ts";
+import type { Scene } from "../simulator/scripts/script-run.ts";
+import type { Observed, ScriptedClient } from "../simulator/scripts/scripted-client.ts";
+import type { Traffic } from "../simulator/scripts/traffic.ts";
 
 const CLIENTS = 100;
 const TTL_MS = 10_000;

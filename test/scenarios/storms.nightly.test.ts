@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { scenario } from "../simulator/scripts/scenario.js";
-import { faults, runStorm, slowCoresFor, slowerCoresFor, startHolders } from "./storm.js";
+import { scenario } from "../simulator/scripts/scenario.ts";
+import { faults, runStorm, slowCoresFor, slowerCoresFor, startHolders } from "./storm.ts";
 
 // Reconnect storms on nodes, or a proxy, that are short of CPU time. test/simulator/README.md has some of the
 // counts that these tests print.

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { runStorm, slowCoresFor } from "./storm.js";
+import { runStorm, slowCoresFor } from "./storm.ts";
 
 // Two of the storms in storms.nightly.test.ts. The first fails without the one patience, and the second
 // without the one search.

@@ -1,6 +1,6 @@
-import { ErrorCode } from "@quorate/proto";
 import { expect, it } from "vitest";
-import { scenario } from "../simulator/scripts/scenario.js";
+import { ErrorCode } from "#proto";
+import { scenario } from "../simulator/scripts/scenario.ts";
 
 it("a watch on a node without a quorum gets an error, and a patient watch resumes without a gap", () =>
   scenario(async ({ cluster, connect, bareWatch, until }) => {

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { scenario } from "../simulator/scripts/scenario.js";
+import { scenario } from "../simulator/scripts/scenario.ts";
 
 /** Issues puts without awaiting them, some of them invalid, and checks the revisions of the valid ones. */
 async function expectOrdered({ connect }, count: number, meanwhile = () => undefined): Promise<void> {

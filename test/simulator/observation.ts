@@ -1,8 +1,8 @@
-import type { StateChange } from "@quorate/sdk";
-import type { HardState, LogEntry, LogPosition, Role } from "../../server/src/raft/index.js";
-import type { Applied, Checkpoint, Command, StateMachine } from "../../server/src/state-machine/index.js";
-import type { Addition, ProbePlan } from "./workload/probe-plan.js";
-import type { Dial } from "./world/footprint.js";
+import type { StateChange } from "#sdk";
+import type { HardState, LogEntry, LogPosition, Role } from "../../server/src/raft/index.ts";
+import type { Applied, Checkpoint, Command, StateMachine } from "../../server/src/state-machine/index.ts";
+import type { Addition, ProbePlan } from "./workload/probe-plan.ts";
+import type { Dial } from "./world/footprint.ts";
 
 /** The members that take part in the consensus, as seen by one node. */
 export interface Membership {

@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
-import { outageKinds } from "./faults/outage-log.js";
-import { huntInSimulation } from "./mutations/hunt.js";
-import { judgeSeeds, simulated } from "./run/judged-seeds.js";
-import { generateSeeds } from "./run/pool.js";
+import { outageKinds } from "./faults/outage-log.ts";
+import { huntInSimulation } from "./mutations/hunt.ts";
+import { judgeSeeds, simulated } from "./run/judged-seeds.ts";
+import { generateSeeds } from "./run/pool.ts";
 
 const SEEDS = 200;
 const OUTAGE_SEEDS = 21;

@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
-import { bundleSimulation, withBundleFolder } from "./build/bundle.js";
-import { judgeSeeds } from "./run/judged-seeds.js";
-import { drawOptions } from "./run/options.js";
-import { generateSeeds, Pool } from "./run/pool.js";
+import { bundleSimulation, withBundleFolder } from "./build/bundle.ts";
+import { judgeSeeds } from "./run/judged-seeds.ts";
+import { drawOptions } from "./run/options.ts";
+import { generateSeeds, Pool } from "./run/pool.ts";
 
 /** The nightly test runs all of these seeds, and `one-seed.smoke.test.ts` runs the first. */
 const CANDIDATES = [...generateSeeds(2, 39)];

@@ -1,10 +1,10 @@
 import { join } from "node:path";
-import { connect } from "@quorate/sdk";
-import { startCluster } from "@quorate/testing";
 import { expect, it } from "vitest";
-import { root } from "../cli/cli-run.js";
-import { eventually } from "../eventually.js";
-import { ExampleProcess } from "./example-process.js";
+import { connect } from "#sdk";
+import { startCluster } from "#testing";
+import { root } from "../cli/cli-run.ts";
+import { eventually } from "../eventually.ts";
+import { ExampleProcess } from "./example-process.ts";
 
 it("the example's workers share the work, follow their configuration, and replace their leader", async () => {
   await using cluster = await startCluster();

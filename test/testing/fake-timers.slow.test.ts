@@ -1,6 +1,6 @@
-import { connect } from "@quorate/sdk";
-import { startCluster } from "@quorate/testing";
 import { afterEach, expect, it, vi } from "vitest";
+import { connect } from "#sdk";
+import { startCluster } from "#testing";
 
 afterEach(() => {
   vi.useRealTimers();

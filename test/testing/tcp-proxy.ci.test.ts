@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { connect, createServer, type Server, type Socket } from "node:net";
-import { type Flow, TcpProxy } from "@quorate/testing/network";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { type Flow, TcpProxy } from "#testing/network";
 
 /** The fixture is an echo server behind a proxy, with clients that dial the proxy. */
 let echo: Server;

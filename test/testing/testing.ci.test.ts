@@ -2,12 +2,12 @@ import { type SpawnSyncReturns, spawnSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync, renameSync, utimesSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { connect, fenceGate, JobFailed, type Quorate } from "@quorate/sdk";
-import { startCluster, type TestCluster } from "@quorate/testing";
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { root } from "../cli/cli-run.js";
-import { eventually } from "../eventually.js";
-import { allowWarnings } from "../warnings.js";
+import { connect, fenceGate, JobFailed, type Quorate } from "#sdk";
+import { startCluster, type TestCluster } from "#testing";
+import { root } from "../cli/cli-run.ts";
+import { eventually } from "../eventually.ts";
+import { allowWarnings } from "../warnings.ts";
 
 // Tests of `@quorate/testing`, the in-process cluster for users' tests.
 

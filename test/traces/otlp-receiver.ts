@@ -3,8 +3,8 @@ import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { buffer } from "node:stream/consumers";
 import { fromBinary } from "@bufbuild/protobuf";
-import { ExportTraceServiceRequestSchema, type KeyValue } from "./otlp/src/gen/trace_pb.js";
-import type { ExportedSpan } from "./trace-text.js";
+import { ExportTraceServiceRequestSchema, type KeyValue } from "./otlp/src/gen/trace_pb.ts";
+import type { ExportedSpan } from "./trace-text.ts";
 
 /** Receives traces over OTLP/HTTP, like an OpenTelemetry collector, and stores their spans. */
 export class OtlpReceiver implements AsyncDisposable {

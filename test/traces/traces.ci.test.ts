@@ -1,12 +1,12 @@
 import { context, trace } from "@opentelemetry/api";
 import { AsyncLocalStorageContextManager } from "@opentelemetry/context-async-hooks";
 import { InMemorySpanExporter, SimpleSpanProcessor, TracerProvider } from "@opentelemetry/sdk-trace";
-import { instrument } from "@quorate/sdk/opentelemetry";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { LocalCluster } from "../cluster/local-cluster.js";
-import { eventually } from "../eventually.js";
-import { OtlpReceiver } from "./otlp-receiver.js";
-import { type ExportedSpan, traceText } from "./trace-text.js";
+import { instrument } from "#sdk/opentelemetry";
+import { LocalCluster } from "../cluster/local-cluster.ts";
+import { eventually } from "../eventually.ts";
+import { OtlpReceiver } from "./otlp-receiver.ts";
+import { type ExportedSpan, traceText } from "./trace-text.ts";
 
 const told = new InMemorySpanExporter();
 let receiver: OtlpReceiver;

@@ -1,6 +1,6 @@
-import { Screen } from "../cli/screen.js";
-import { eventually } from "../eventually.js";
-import { endsWith, type Step } from "./transcript.js";
+import { Screen } from "../cli/screen.ts";
+import { eventually } from "../eventually.ts";
+import { endsWith, type Step } from "./transcript.ts";
 
 /** Wide enough that no line wraps. */
 const COLUMNS = 600;

@@ -1,4 +1,4 @@
-import { codeBlocks } from "../readme/code-block.js";
+import { codeBlocks } from "../readme/code-block.ts";
 
 /** What the reader does in a step: type a line at a prompt, press a key, or only wait for output. */
 export type Action =

@@ -1,16 +1,16 @@
 import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { connect } from "@quorate/sdk";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { root } from "../cli/cli-run.js";
-import { hasTmux } from "../cli/screen.js";
-import { eventually, WAIT_TIMEOUT_MS } from "../eventually.js";
-import { unusedPort } from "../free-ports.js";
-import { installQuorate } from "../packages/quorate-package.js";
-import { examplesOf } from "../readme/code-block.js";
-import { Reader } from "./reader.js";
-import { stepsOf } from "./transcript.js";
+import { connect } from "#sdk";
+import { root } from "../cli/cli-run.ts";
+import { hasTmux } from "../cli/screen.ts";
+import { eventually, WAIT_TIMEOUT_MS } from "../eventually.ts";
+import { unusedPort } from "../free-ports.ts";
+import { installQuorate } from "../packages/quorate-package.ts";
+import { examplesOf } from "../readme/code-block.ts";
+import { Reader } from "./reader.ts";
+import { stepsOf } from "./transcript.ts";
 
 const tutorial = readFileSync(join(root, "docs/tutorial.md"), "utf8");
 const checker = readFileSync(join(root, "docs/checker.md"), "utf8");

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { LockManager, WebLockInfo, WebLockMode } from "@quorate/sdk";
-import { Random } from "../simulator/world/random.js";
+import type { LockManager, WebLockInfo, WebLockMode } from "#sdk";
+import { Random } from "../simulator/world/random.ts";
 
 /** The standard's part of a lock manager. */
 export type Manager = Pick<LockManager, "request" | "query">;

@@ -3,12 +3,12 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { promisify } from "node:util";
-import { connect, type Quorate } from "@quorate/sdk";
-import { startCluster, type TestCluster } from "@quorate/testing";
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from "vitest";
-import { eventually } from "../eventually.js";
-import { volume } from "../volume.js";
-import { runProgram } from "./program.js";
+import { connect, type Quorate } from "#sdk";
+import { startCluster, type TestCluster } from "#testing";
+import { eventually } from "../eventually.ts";
+import { volume } from "../volume.ts";
+import { runProgram } from "./program.ts";
 
 const run = promisify(execFile);
 const root = resolve(import.meta.dirname, "../..");

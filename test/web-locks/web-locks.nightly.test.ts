@@ -1,2 +1,2 @@
 // Runs these tests with their full number of cases.
-import "./web-locks.ci.test.js";
+import "./web-locks.ci.test.ts";

@@ -2,11 +2,11 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { writeContexts } from "./contexts.js";
-import { DURATION_MS_MAX, parseDurationMs } from "./duration.js";
-import { defaultEndpoints, parseEndpoints } from "./endpoints.js";
-import { readGlobalOptions } from "./global-options.js";
-import { wholeNumber } from "./whole-number.js";
+import { writeContexts } from "./contexts.ts";
+import { DURATION_MS_MAX, parseDurationMs } from "./duration.ts";
+import { defaultEndpoints, parseEndpoints } from "./endpoints.ts";
+import { readGlobalOptions } from "./global-options.ts";
+import { wholeNumber } from "./whole-number.ts";
 
 describe("durations", () => {
   it.each([

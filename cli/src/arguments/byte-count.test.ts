@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { byteCount } from "./byte-count.js";
+import { byteCount } from "./byte-count.ts";
 
 it.each([
   [undefined, undefined],

@@ -1,7 +1,7 @@
-import { parseSize } from "@quorate/common/units";
-import { CommandFailure } from "../errors/command-failure.js";
-import { exitCode } from "../errors/exit-code.js";
-import { argumentName } from "./argument-name.js";
+import { parseSize } from "#common/units";
+import { CommandFailure } from "../errors/command-failure.ts";
+import { exitCode } from "../errors/exit-code.ts";
+import { argumentName } from "./argument-name.ts";
 
 /**
  * Parses the argument `name` to bytes: a plain number, or a size such as `512MiB`. Undefined if it is absent.

@@ -1,12 +1,12 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { makeDirectory } from "@quorate/common/make-directory";
-import { CONFIG_DIR, expandPlaceholder } from "@quorate/common/path-placeholders";
-import { CommandFailure } from "../errors/command-failure.js";
-import { exitCode } from "../errors/exit-code.js";
-import { writeAtomic } from "../files/atomic-write.js";
-import { textIn } from "../files/text.js";
-import type { Terminal } from "../terminal.js";
+import { makeDirectory } from "#common/make-directory";
+import { CONFIG_DIR, expandPlaceholder } from "#common/path-placeholders";
+import { CommandFailure } from "../errors/command-failure.ts";
+import { exitCode } from "../errors/exit-code.ts";
+import { writeAtomic } from "../files/atomic-write.ts";
+import { textIn } from "../files/text.ts";
+import type { Terminal } from "../terminal.ts";
 
 /** Values of global options, usually for one cluster, keyed by their command-line names. */
 export type Settings = Readonly<Record<string, string>>;
@@ -80,7 +80,7 @@ export async function writeContexts(env: Terminal["env"], contexts: Contexts): P
     writeFileSync(draft, `${JSON.stringify(contexts, undefined, 2)}\n`, { mode: 0o600 }),
   );
   // Every command loads this file, but few write contexts.
-  if (hasToken(contexts)) (await import("../files/git-ignore.js")).ignoreSecret(path);
+  if (hasToken(contexts)) (await import("../files/git-ignore.ts")).ignoreSecret(path);
 }
 
 /** Whether the file of these contexts is a secret. */

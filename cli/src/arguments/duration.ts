@@ -1,7 +1,7 @@
-import { parseDuration } from "@quorate/common/units";
-import { CommandFailure } from "../errors/command-failure.js";
-import { exitCode } from "../errors/exit-code.js";
-import { argumentName } from "./argument-name.js";
+import { parseDuration } from "#common/units";
+import { CommandFailure } from "../errors/command-failure.ts";
+import { exitCode } from "../errors/exit-code.ts";
+import { argumentName } from "./argument-name.ts";
 
 /**
  * The longest duration accepted, in milliseconds: a day, like the longest timeout and TTL of the client

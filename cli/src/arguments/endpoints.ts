@@ -1,6 +1,6 @@
-import { CLIENT_PORT, parseEndpointLists } from "@quorate/common/endpoint-list";
-import { CommandFailure } from "../errors/command-failure.js";
-import { exitCode } from "../errors/exit-code.js";
+import { CLIENT_PORT, parseEndpointLists } from "#common/endpoint-list";
+import { CommandFailure } from "../errors/command-failure.ts";
+import { exitCode } from "../errors/exit-code.ts";
 
 /** Where `quorate dev` listens by default. */
 export const defaultEndpoints: readonly string[] = ["127.0.0.1:7400", "127.0.0.1:7410", "127.0.0.1:7420"];

@@ -1,8 +1,8 @@
-import type { MutationOptions } from "@quorate/sdk";
-import { CommandFailure } from "../errors/command-failure.js";
-import { exitCode } from "../errors/exit-code.js";
-import type { Options } from "./option.js";
-import { wholeNumber } from "./whole-number.js";
+import type { MutationOptions } from "#sdk";
+import { CommandFailure } from "../errors/command-failure.ts";
+import { exitCode } from "../errors/exit-code.ts";
+import type { Options } from "./option.ts";
+import { wholeNumber } from "./whole-number.ts";
 
 /** The options that specify the lock and fencing token that guard a write. job-fence.ts has their default. */
 export const fenceOptions = {

@@ -1,4 +1,4 @@
-import type { Options } from "./option.js";
+import type { Options } from "./option.ts";
 
 /** The `--filter` option of list commands. */
 export const filterOption = {

@@ -1,4 +1,4 @@
-import { requiresTls } from "@quorate/common/endpoint-list";
+import { requiresTls } from "#common/endpoint-list";
 import {
   isToken,
   normalizeVariable,
@@ -6,19 +6,19 @@ import {
   tokenInFile,
   variableNameOf,
   variableOf,
-} from "@quorate/common/variables";
-import type { TlsOptions } from "@quorate/sdk";
-import { CommandFailure } from "../errors/command-failure.js";
-import { exitCode } from "../errors/exit-code.js";
-import { readPem } from "../files/pem.js";
-import { rereading } from "../files/rereading.js";
-import { type ColorChoice, colorChoices } from "../output/colors.js";
-import { type OutputFormat, outputFormats } from "../output/output.js";
-import type { Terminal } from "../terminal.js";
-import { expandSettings, readContexts, type Settings } from "./contexts.js";
-import { parseDurationMs } from "./duration.js";
-import { areAmong, defaultEndpoints, parseEndpoints } from "./endpoints.js";
-import { type ArgumentValue, flagOf, type Options } from "./option.js";
+} from "#common/variables";
+import type { TlsOptions } from "#sdk";
+import { CommandFailure } from "../errors/command-failure.ts";
+import { exitCode } from "../errors/exit-code.ts";
+import { readPem } from "../files/pem.ts";
+import { rereading } from "../files/rereading.ts";
+import { type ColorChoice, colorChoices } from "../output/colors.ts";
+import { type OutputFormat, outputFormats } from "../output/output.ts";
+import type { Terminal } from "../terminal.ts";
+import { expandSettings, readContexts, type Settings } from "./contexts.ts";
+import { parseDurationMs } from "./duration.ts";
+import { areAmong, defaultEndpoints, parseEndpoints } from "./endpoints.ts";
+import { type ArgumentValue, flagOf, type Options } from "./option.ts";
 
 const tlsChoices = ["on", "off"] as const;
 

@@ -1,9 +1,9 @@
-import type { Ownership } from "@quorate/sdk";
-import { CommandFailure } from "../errors/command-failure.js";
-import { exitCode } from "../errors/exit-code.js";
-import { hasCode } from "../errors/has-code.js";
-import type { Terminal } from "../terminal.js";
-import type { ArgumentValue, Options } from "./option.js";
+import type { Ownership } from "#sdk";
+import { CommandFailure } from "../errors/command-failure.ts";
+import { exitCode } from "../errors/exit-code.ts";
+import { hasCode } from "../errors/has-code.ts";
+import type { Terminal } from "../terminal.ts";
+import type { ArgumentValue, Options } from "./option.ts";
 
 type Input = Readonly<Record<string, ArgumentValue>>;
 

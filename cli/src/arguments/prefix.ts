@@ -1,4 +1,4 @@
-import { withoutSlash } from "./option.js";
+import { withoutSlash } from "./option.ts";
 
 // Commands read `--prefix` as `--recursive`, and correct or report where a subtree differs from a prefix.
 

@@ -1,6 +1,6 @@
-import type { ReadOptions } from "@quorate/sdk";
-import type { ArgumentsOf, Options } from "./option.js";
-import { wholeNumber } from "./whole-number.js";
+import type { ReadOptions } from "#sdk";
+import type { ArgumentsOf, Options } from "./option.ts";
+import { wholeNumber } from "./whole-number.ts";
 
 /** The options of a read. */
 export const readOptions = {

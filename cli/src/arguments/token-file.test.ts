@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { readGlobalOptions } from "./global-options.js";
+import { readGlobalOptions } from "./global-options.ts";
 
 function tokenFile(): string {
   const dir = mkdtempSync(join(tmpdir(), "quorate-token-"));

@@ -1,6 +1,6 @@
-import { CommandFailure } from "../errors/command-failure.js";
-import { exitCode } from "../errors/exit-code.js";
-import { argumentName } from "./argument-name.js";
+import { CommandFailure } from "../errors/command-failure.ts";
+import { exitCode } from "../errors/exit-code.ts";
+import { argumentName } from "./argument-name.ts";
 
 /**
  * Parses the argument `name` as an integer of at least `minimum`. Returns undefined if it is absent.

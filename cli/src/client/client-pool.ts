@@ -1,4 +1,4 @@
-import type { Quorate } from "@quorate/sdk";
+import type { Quorate } from "#sdk";
 
 /** Clients shared between commands, one for each set of connection options. */
 export class ClientPool implements AsyncDisposable {

@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Quorate } from "@quorate/sdk";
-import { currentTls, type GlobalOptions } from "../arguments/global-options.js";
-import type { Terminal } from "../terminal.js";
-import type { ClientPool } from "./client-pool.js";
-import { warnIfNotListening } from "./connection-warning.js";
-import { explain, resolveConnection } from "./reserved.js";
+import type { Quorate } from "#sdk";
+import { currentTls, type GlobalOptions } from "../arguments/global-options.ts";
+import type { Terminal } from "../terminal.ts";
+import type { ClientPool } from "./client-pool.ts";
+import { warnIfNotListening } from "./connection-warning.ts";
+import { explain, resolveConnection } from "./reserved.ts";
 
 /** Milliseconds in which a request leaves the process, and a near cluster usually responds too. */
 const CLOSE_SENT_MS = 10;
@@ -85,7 +85,7 @@ async function close(
 async function open(options: GlobalOptions, needs: ClientNeeds): Promise<Quorate> {
   // Import the SDK lazily: it accounts for most of the startup time, and help and usage errors do not need
   // it.
-  const { connect } = await import("@quorate/sdk");
+  const { connect } = await import("#sdk");
   return connect(options.endpoints, {
     session: needs.session !== "none",
     applicationName: "quorate",

@@ -1,8 +1,8 @@
 import { connect } from "node:net";
-import { hostOf, portOf } from "@quorate/common/address";
-import type { GlobalOptions } from "../arguments/global-options.js";
-import { span } from "../output/quantity.js";
-import type { Terminal } from "../terminal.js";
+import { hostOf, portOf } from "#common/address";
+import type { GlobalOptions } from "../arguments/global-options.ts";
+import { span } from "../output/quantity.ts";
+import type { Terminal } from "../terminal.ts";
 
 /** The delay before the warning, in milliseconds. A healthy cluster responds much sooner. */
 const WARNING_DELAY_MS = 500;

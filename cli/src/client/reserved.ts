@@ -1,5 +1,5 @@
-import { areAmong } from "../arguments/endpoints.js";
-import type { GlobalOptions, Reserved } from "../arguments/global-options.js";
+import { areAmong } from "../arguments/endpoints.ts";
+import type { GlobalOptions, Reserved } from "../arguments/global-options.ts";
 
 /** The timeout for listing the members of a context's cluster, which may be unreachable, in milliseconds. */
 const MEMBERS_TIMEOUT_MS = 1_000;
@@ -23,7 +23,7 @@ export function resolveConnection(options: GlobalOptions): Promise<GlobalOptions
 }
 
 async function areMembers(endpoints: readonly string[], reserved: Reserved): Promise<boolean> {
-  const { connect } = await import("@quorate/sdk");
+  const { connect } = await import("#sdk");
   const { token, tls } = reserved;
   const limits = { requestTimeoutMs: MEMBERS_TIMEOUT_MS, connectTimeoutMs: MEMBERS_TIMEOUT_MS };
   try {

@@ -1,5 +1,5 @@
-import type { StoreReader } from "@quorate/common/health/store-reader";
-import type { Quorate } from "@quorate/sdk";
+import type { StoreReader } from "#common/health/store-reader";
+import type { Quorate } from "#sdk";
 
 /** Reads the keys of recipes through a client. */
 export function storeReader(client: Quorate): StoreReader {

@@ -1,6 +1,6 @@
-import type { Member, NodeStatus } from "@quorate/sdk";
 import { describe, expect, it } from "vitest";
-import { type StatusResult, viewOf } from "./cluster-view.js";
+import type { Member, NodeStatus } from "#sdk";
+import { type StatusResult, viewOf } from "./cluster-view.ts";
 
 const member = (name: string, clientEndpoint: string): Member => ({
   name,

@@ -1,6 +1,6 @@
-import { hostOf } from "@quorate/common/address";
-import { type Leadership, leadershipOf } from "@quorate/common/health/survey";
-import type { Member, NodeStatus, SurveyedMember } from "@quorate/sdk";
+import { hostOf } from "#common/address";
+import { type Leadership, leadershipOf } from "#common/health/survey";
+import type { Member, NodeStatus, SurveyedMember } from "#sdk";
 
 /**
  * A node's role, if known. An `unheard` node receives the leader's messages, but its responses do not reach

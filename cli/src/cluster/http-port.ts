@@ -3,7 +3,7 @@ import { request as httpRequest } from "node:http";
 import { request as httpsRequest, type RequestOptions } from "node:https";
 import { isIP } from "node:net";
 import { checkServerIdentity, type PeerCertificate } from "node:tls";
-import type { TlsOptions } from "@quorate/sdk";
+import type { TlsOptions } from "#sdk";
 
 /** The most characters to read. A node's metrics are far shorter, but another program may have the port. */
 const TEXT_LENGTH_MAX = 16 * 1024 * 1024;

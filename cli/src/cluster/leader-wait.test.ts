@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { waitForLeader } from "./leader-wait.js";
+import { waitForLeader } from "./leader-wait.ts";
 
 /** A status in which the other nodes name n1 as the leader, and n1 has this role. */
 const viewWith = (role) => ({

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { ClusterView } from "./cluster-view.js";
+import type { ClusterView } from "./cluster-view.ts";
 
 /** Milliseconds between two attempts. */
 const RETRY_INTERVAL_MS = 250;

@@ -1,6 +1,6 @@
-import type { Member, Quorate } from "@quorate/sdk";
-import { isStatus, whyUnreachable } from "./cluster-view.js";
-import { fetchStatuses } from "./node-statuses.js";
+import type { Member, Quorate } from "#sdk";
+import { isStatus, whyUnreachable } from "./cluster-view.ts";
+import { fetchStatuses } from "./node-statuses.ts";
 
 /** A member, with an endpoint at which it has responded or the reason why it has not. */
 export type ReachedMember = { readonly name: string } & (

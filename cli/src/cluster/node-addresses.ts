@@ -1,5 +1,5 @@
-import { formatAddress, hostOf, portOf } from "@quorate/common/address";
-import { isLoopbackHost } from "@quorate/common/loopback";
+import { formatAddress, hostOf, portOf } from "#common/address";
+import { isLoopbackHost } from "#common/loopback";
 
 /** Whether only its own machine can reach `host:port`. */
 export function isLoopback(address: string): boolean {

@@ -1,5 +1,5 @@
-import type { Quorate } from "@quorate/sdk";
-import type { StatusResult } from "./cluster-view.js";
+import type { Quorate } from "#sdk";
+import type { StatusResult } from "./cluster-view.ts";
 
 /** How long a node may take to report its status, in milliseconds: a dead one must not hold up the others. */
 export const NODE_STATUS_TIMEOUT_MS = 1_000;

@@ -1,6 +1,6 @@
-import type { Colors } from "../output/colors.js";
-import { type Column, tableLines } from "../output/table.js";
-import type { NodeLine } from "./cluster-view.js";
+import type { Colors } from "../output/colors.ts";
+import { type Column, tableLines } from "../output/table.ts";
+import type { NodeLine } from "./cluster-view.ts";
 
 /** The properties of the terminal that a table is printed on. */
 export interface Screen {

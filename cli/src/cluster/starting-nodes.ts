@@ -1,9 +1,9 @@
-import type { StartingNode } from "@quorate/common/health/survey";
-import type { TlsOptions } from "@quorate/sdk";
-import { isStatus } from "./cluster-view.js";
-import { get, getWithUpgrade, RejectedCertificate, readinessReason, unverifiedStatus } from "./http-port.js";
-import { httpUrlOf } from "./node-addresses.js";
-import type { Survey } from "./survey.js";
+import type { StartingNode } from "#common/health/survey";
+import type { TlsOptions } from "#sdk";
+import { isStatus } from "./cluster-view.ts";
+import { get, getWithUpgrade, RejectedCertificate, readinessReason, unverifiedStatus } from "./http-port.ts";
+import { httpUrlOf } from "./node-addresses.ts";
+import type { Survey } from "./survey.ts";
 
 /** The timeout of each request, in milliseconds. After it, a node just counts as unreachable. */
 const TIMEOUT_MS = 2_000;

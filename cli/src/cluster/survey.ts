@@ -1,12 +1,12 @@
-import { hostOf } from "@quorate/common/address";
-import { rejectedCertificateAdvice } from "@quorate/common/health/certificate-checks";
-import type { ClockOffset, NodeSurvey } from "@quorate/common/health/survey";
-import type { Member, NodeReport, NodeStatus, Quorate, SurveyedMember } from "@quorate/sdk";
-import type { GlobalOptions } from "../arguments/global-options.js";
-import { hasCode } from "../errors/has-code.js";
-import { type ClusterView, isStatus, type NodeLine, type StatusResult, viewOf } from "./cluster-view.js";
-import { isLoopback } from "./node-addresses.js";
-import { fetchStatuses, NODE_STATUS_TIMEOUT_MS, problemOf } from "./node-statuses.js";
+import { hostOf } from "#common/address";
+import { rejectedCertificateAdvice } from "#common/health/certificate-checks";
+import type { ClockOffset, NodeSurvey } from "#common/health/survey";
+import type { Member, NodeReport, NodeStatus, Quorate, SurveyedMember } from "#sdk";
+import type { GlobalOptions } from "../arguments/global-options.ts";
+import { hasCode } from "../errors/has-code.ts";
+import { type ClusterView, isStatus, type NodeLine, type StatusResult, viewOf } from "./cluster-view.ts";
+import { isLoopback } from "./node-addresses.ts";
+import { fetchStatuses, NODE_STATUS_TIMEOUT_MS, problemOf } from "./node-statuses.ts";
 
 /** How long a node may take to report on the others, in milliseconds. It waits two seconds for them. */
 const RELAY_TIMEOUT_MS = 3_000;
@@ -62,7 +62,7 @@ export class Surveyor implements AsyncDisposable {
   }
 
   static async open(reach: Reach): Promise<Surveyor> {
-    const { connect } = await import("@quorate/sdk");
+    const { connect } = await import("#sdk");
     const { endpoints, tls, token } = reach;
     return new Surveyor(await connect([...endpoints], { session: false, tls, token }), reach);
   }
@@ -117,7 +117,7 @@ export class Surveyor implements AsyncDisposable {
 
   /** Uses only an endpoint that has just responded, because another might hang. Returns why it failed, if so. */
   async #listMembers(endpoint: string): Promise<string | undefined> {
-    const { connect } = await import("@quorate/sdk");
+    const { connect } = await import("#sdk");
     const { tls, token } = this.#reach;
     await using client = await connect(endpoint, { session: false, tls, token });
     try {

@@ -1,7 +1,7 @@
 import yargs, { type Arguments, type Argv } from "yargs";
-import { globalOptions, globalOptionsOf } from "../arguments/global-options.js";
-import { flagOf, type Options, type Positional } from "../arguments/option.js";
-import type { Catalogue, Command, CommandGroup } from "../command.js";
+import { globalOptions, globalOptionsOf } from "../arguments/global-options.ts";
+import { flagOf, type Options, type Positional } from "../arguments/option.ts";
+import type { Catalogue, Command, CommandGroup } from "../command.ts";
 
 /** The command or group that a command line selects; undefined for `quorate` itself. */
 export type Topic = Command | CommandGroup | undefined;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { loadCatalogue } from "../catalogue.js";
-import { completionOf } from "./complete.js";
+import { loadCatalogue } from "../catalogue.ts";
+import { completionOf } from "./complete.ts";
 
 const catalogue = await loadCatalogue();
 

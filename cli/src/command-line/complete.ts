@@ -1,7 +1,7 @@
-import { type Completes, flagOf } from "../arguments/option.js";
-import type { Catalogue } from "../command.js";
-import { optionsOf, parserOf, type Topic, withCommands } from "./command-tree.js";
-import { type Input, parseArguments } from "./parse.js";
+import { type Completes, flagOf } from "../arguments/option.ts";
+import type { Catalogue } from "../command.ts";
+import { optionsOf, parserOf, type Topic, withCommands } from "./command-tree.ts";
+import { type Input, parseArguments } from "./parse.ts";
 
 /** The completion candidates for the current word, or where to find them. */
 export type Completion =

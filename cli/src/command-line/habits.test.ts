@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { loadCatalogue } from "../catalogue.js";
-import { habits } from "./habits.js";
-import { parseArguments, parseCommandLine } from "./parse.js";
+import { loadCatalogue } from "../catalogue.ts";
+import { habits } from "./habits.ts";
+import { parseArguments, parseCommandLine } from "./parse.ts";
 
 const catalogue = await loadCatalogue();
 

@@ -1,11 +1,11 @@
-import { environmentVariable, globalOptions } from "../arguments/global-options.js";
-import { flagOf } from "../arguments/option.js";
-import type { Catalogue, Command, CommandGroup } from "../command.js";
-import { formatRules } from "../output/output.js";
-import { aliasesOf, optionsOf, type Topic, usageLine } from "./command-tree.js";
-import type { HelpPage } from "./parse.js";
-import { optionRows, positionalRows, type Row } from "./rows.js";
-import { wrapped } from "./wrap.js";
+import { environmentVariable, globalOptions } from "../arguments/global-options.ts";
+import { flagOf } from "../arguments/option.ts";
+import type { Catalogue, Command, CommandGroup } from "../command.ts";
+import { formatRules } from "../output/output.ts";
+import { aliasesOf, optionsOf, type Topic, usageLine } from "./command-tree.ts";
+import type { HelpPage } from "./parse.ts";
+import { optionRows, positionalRows, type Row } from "./rows.ts";
+import { wrapped } from "./wrap.ts";
 
 /** Maximum and minimum width of the help text, in columns, chosen for readability. */
 const WIDTH_MAX = 100;

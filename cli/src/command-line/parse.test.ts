@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { loadCatalogue } from "../catalogue.js";
-import { optionsOf } from "./command-tree.js";
-import { parseArguments, parseCommandLine } from "./parse.js";
+import { loadCatalogue } from "../catalogue.ts";
+import { optionsOf } from "./command-tree.ts";
+import { parseArguments, parseCommandLine } from "./parse.ts";
 
 const catalogue = await loadCatalogue();
 

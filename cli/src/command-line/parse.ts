@@ -1,7 +1,7 @@
 import { Parser } from "yargs/helpers";
-import { globalOptions } from "../arguments/global-options.js";
-import { type ArgumentValue, flagOf, type Options, withoutSlash } from "../arguments/option.js";
-import type { Catalogue, Command } from "../command.js";
+import { globalOptions } from "../arguments/global-options.ts";
+import { type ArgumentValue, flagOf, type Options, withoutSlash } from "../arguments/option.ts";
+import type { Catalogue, Command } from "../command.ts";
 import {
   declarePositionals,
   dispatch,
@@ -12,9 +12,9 @@ import {
   type Topic,
   topicOf,
   withCommands,
-} from "./command-tree.js";
-import { foreignOptions, prefixOptions } from "./habits.js";
-import { rejectForeignCommand, unknownCommand, unknownOption, wrongUsage } from "./usage-errors.js";
+} from "./command-tree.ts";
+import { foreignOptions, prefixOptions } from "./habits.ts";
+import { rejectForeignCommand, unknownCommand, unknownOption, wrongUsage } from "./usage-errors.ts";
 
 /** The values of a command's arguments and options, by their keys in its definition. */
 export type Input = Readonly<Record<string, ArgumentValue>>;

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { loadCatalogue } from "../catalogue.js";
-import { reference } from "./reference.js";
+import { loadCatalogue } from "../catalogue.ts";
+import { reference } from "./reference.ts";
 
 const catalogue = await loadCatalogue();
 

@@ -1,9 +1,9 @@
-import { globalOptions } from "../arguments/global-options.js";
-import type { Catalogue, Command, CommandGroup } from "../command.js";
-import { formatRules } from "../output/output.js";
-import { usageLine } from "./command-tree.js";
-import { environment, exitCodes } from "./help.js";
-import { optionRows, positionalRows, type Row } from "./rows.js";
+import { globalOptions } from "../arguments/global-options.ts";
+import type { Catalogue, Command, CommandGroup } from "../command.ts";
+import { formatRules } from "../output/output.ts";
+import { usageLine } from "./command-tree.ts";
+import { environment, exitCodes } from "./help.ts";
+import { optionRows, positionalRows, type Row } from "./rows.ts";
 
 /** An option or argument that at least this many commands share is described only once. */
 const SHARING_MIN = 3;

@@ -1,5 +1,5 @@
-import { flagOf, type Option, type Options } from "../arguments/option.js";
-import type { Command } from "../command.js";
+import { flagOf, type Option, type Options } from "../arguments/option.ts";
+import type { Command } from "../command.ts";
 
 /** A term and its description. */
 export type Row = readonly [term: string, description: string];

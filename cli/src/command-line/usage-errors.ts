@@ -1,10 +1,10 @@
-import { nearest } from "@quorate/common/nearest";
-import { flagOf } from "../arguments/option.js";
-import type { Catalogue, Command, CommandGroup } from "../command.js";
-import { CommandFailure } from "../errors/command-failure.js";
-import { exitCode } from "../errors/exit-code.js";
-import { optionsOf, type Topic, usageLine } from "./command-tree.js";
-import { equivalentOf, findForeignCommand, optionAdvice } from "./habits.js";
+import { nearest } from "#common/nearest";
+import { flagOf } from "../arguments/option.ts";
+import type { Catalogue, Command, CommandGroup } from "../command.ts";
+import { CommandFailure } from "../errors/command-failure.ts";
+import { exitCode } from "../errors/exit-code.ts";
+import { optionsOf, type Topic, usageLine } from "./command-tree.ts";
+import { equivalentOf, findForeignCommand, optionAdvice } from "./habits.ts";
 
 /** Builds a usage error of one line, which ends with the command's usage line. */
 export function wrongUsage(problem: string, command: Command): CommandFailure {

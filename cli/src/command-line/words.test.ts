@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { wordsOf } from "./words.js";
+import { wordsOf } from "./words.ts";
 
 it.each([
   ["put /a 1", ["put", "/a", "1"]],

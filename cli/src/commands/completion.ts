@@ -1,6 +1,6 @@
-import { defineCommand } from "../command.js";
-import { CommandFailure } from "../errors/command-failure.js";
-import { exitCode } from "../errors/exit-code.js";
+import { defineCommand } from "../command.ts";
+import { CommandFailure } from "../errors/command-failure.ts";
+import { exitCode } from "../errors/exit-code.ts";
 
 const shells = ["bash", "zsh", "fish"] as const;
 type Shell = (typeof shells)[number];

@@ -6,21 +6,21 @@ import {
   readContexts,
   type Settings,
   writeContexts,
-} from "../arguments/contexts.js";
+} from "../arguments/contexts.ts";
 import {
   contextualOptions,
   environmentVariable,
   globalOptions,
   readGlobalOptions,
-} from "../arguments/global-options.js";
-import { type ArgumentValue, flagOf } from "../arguments/option.js";
-import type { CommandGroup } from "../command.js";
-import { defineCommand } from "../command.js";
-import { CommandFailure } from "../errors/command-failure.js";
-import { exitCode } from "../errors/exit-code.js";
-import { textIn } from "../files/text.js";
-import { tableLines } from "../output/table.js";
-import type { Terminal } from "../terminal.js";
+} from "../arguments/global-options.ts";
+import { type ArgumentValue, flagOf } from "../arguments/option.ts";
+import type { CommandGroup } from "../command.ts";
+import { defineCommand } from "../command.ts";
+import { CommandFailure } from "../errors/command-failure.ts";
+import { exitCode } from "../errors/exit-code.ts";
+import { textIn } from "../files/text.ts";
+import { tableLines } from "../output/table.ts";
+import type { Terminal } from "../terminal.ts";
 
 const name = { describe: "Its name", required: true } as const;
 const existing = { ...name, completes: "context" } as const;

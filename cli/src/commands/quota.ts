@@ -1,13 +1,13 @@
-import { byteCount } from "../arguments/byte-count.js";
-import { fenceOptions, readFence } from "../arguments/fence-options.js";
-import { wholeNumber } from "../arguments/whole-number.js";
-import { withClient } from "../client/client.js";
-import { type CommandGroup, defineCommand } from "../command.js";
-import { CommandFailure } from "../errors/command-failure.js";
-import { exitCode } from "../errors/exit-code.js";
-import { hasCode } from "../errors/has-code.js";
-import { quotaTable } from "../output/quota-table.js";
-import { reportRemoved } from "../output/removal-note.js";
+import { byteCount } from "../arguments/byte-count.ts";
+import { fenceOptions, readFence } from "../arguments/fence-options.ts";
+import { wholeNumber } from "../arguments/whole-number.ts";
+import { withClient } from "../client/client.ts";
+import { type CommandGroup, defineCommand } from "../command.ts";
+import { CommandFailure } from "../errors/command-failure.ts";
+import { exitCode } from "../errors/exit-code.ts";
+import { hasCode } from "../errors/has-code.ts";
+import { quotaTable } from "../output/quota-table.ts";
+import { reportRemoved } from "../output/removal-note.ts";
 
 /** The positional argument that names the subtree of a quota. */
 const subtreeArgument = {

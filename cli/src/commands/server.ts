@@ -1,6 +1,6 @@
 import { createRequire } from "node:module";
-import { defineCommand } from "../command.js";
-import { serverMainPath } from "../server-main.js";
+import { defineCommand } from "../command.ts";
+import { serverMainPath } from "../server-main.ts";
 
 /**
  * Lists `server` in the help. It never runs from here: main.ts hands the process over before the command line

@@ -1,11 +1,11 @@
 import { createInterface, type Interface } from "node:readline/promises";
-import { ClientPool } from "../client/client-pool.js";
-import { type CommandContext, defineCommand } from "../command.js";
-import { wordsOf } from "../command-line/words.js";
-import { type ExitCode, exitCode } from "../errors/exit-code.js";
-import { reportFailure } from "../errors/report.js";
-import { readLines } from "../files/text.js";
-import { candidatesFor } from "./complete.js";
+import { ClientPool } from "../client/client-pool.ts";
+import { type CommandContext, defineCommand } from "../command.ts";
+import { wordsOf } from "../command-line/words.ts";
+import { type ExitCode, exitCode } from "../errors/exit-code.ts";
+import { reportFailure } from "../errors/report.ts";
+import { readLines } from "../files/text.ts";
+import { candidatesFor } from "./complete.ts";
 
 /**
  * `quorate shell`: runs commands without the `quorate` prefix on one connection, from a prompt or as a batch

@@ -1,15 +1,15 @@
-import { startingProblem } from "@quorate/common/health/starting-checks";
-import { parseDurationMs } from "../arguments/duration.js";
-import { currentTls } from "../arguments/global-options.js";
-import { resolveConnection, withheldSettings } from "../client/reserved.js";
-import { hasResponded, waitForLeader } from "../cluster/leader-wait.js";
-import { nodeTable } from "../cluster/node-table.js";
-import { startingNodes } from "../cluster/starting-nodes.js";
-import { Surveyor } from "../cluster/survey.js";
-import { defineCommand } from "../command.js";
-import { CommandFailure } from "../errors/command-failure.js";
-import { exitCode } from "../errors/exit-code.js";
-import { count } from "../output/quantity.js";
+import { startingProblem } from "#common/health/starting-checks";
+import { parseDurationMs } from "../arguments/duration.ts";
+import { currentTls } from "../arguments/global-options.ts";
+import { resolveConnection, withheldSettings } from "../client/reserved.ts";
+import { hasResponded, waitForLeader } from "../cluster/leader-wait.ts";
+import { nodeTable } from "../cluster/node-table.ts";
+import { startingNodes } from "../cluster/starting-nodes.ts";
+import { Surveyor } from "../cluster/survey.ts";
+import { defineCommand } from "../command.ts";
+import { CommandFailure } from "../errors/command-failure.ts";
+import { exitCode } from "../errors/exit-code.ts";
+import { count } from "../output/quantity.ts";
 
 /** `quorate status`: shows the role and progress of each node. Exits with code 3 if there is no leader. */
 export const status = defineCommand({

@@ -1,3 +1,4 @@
+import { describe, expect, it } from "vitest";
 import {
   Cancelled,
   CompareFailed,
@@ -8,10 +9,9 @@ import {
   OutcomeUnknown,
   SessionExpired,
   Unavailable,
-} from "@quorate/sdk";
-import { describe, expect, it } from "vitest";
-import { adviceFor, exitCodeOf } from "./cluster-error.js";
-import { CommandFailure } from "./command-failure.js";
+} from "#sdk";
+import { adviceFor, exitCodeOf } from "./cluster-error.ts";
+import { CommandFailure } from "./command-failure.ts";
 
 describe("exit codes", () => {
   it.each([

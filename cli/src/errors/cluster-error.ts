@@ -1,6 +1,6 @@
-import { errorDefinitions, QuorateError } from "@quorate/sdk";
-import { CommandFailure } from "./command-failure.js";
-import { type ExitCode, exitCode } from "./exit-code.js";
+import { errorDefinitions, QuorateError } from "#sdk";
+import { CommandFailure } from "./command-failure.ts";
+import { type ExitCode, exitCode } from "./exit-code.ts";
 
 /** Maps an error to an exit code using the SDK's `errorDefinitions`. */
 export function exitCodeOf(error: unknown): ExitCode {

@@ -1,4 +1,4 @@
-import type { QuorateErrorCode } from "@quorate/sdk";
+import type { QuorateErrorCode } from "#sdk";
 
 /**
  * Whether an error is a cluster error with this code. Avoids `instanceof`, which would require loading the

@@ -1,6 +1,6 @@
-import type { Terminal } from "../terminal.js";
-import { CommandFailure } from "./command-failure.js";
-import type { ExitCode } from "./exit-code.js";
+import type { Terminal } from "../terminal.ts";
+import { CommandFailure } from "./command-failure.ts";
+import type { ExitCode } from "./exit-code.ts";
 
 /** Reports on one line why a command failed and what to do, and returns the exit code. */
 export async function reportFailure(error: unknown, terminal: Terminal): Promise<ExitCode> {
@@ -12,8 +12,8 @@ export async function reportFailure(error: unknown, terminal: Terminal): Promise
     return error.exitCode;
   }
   const [{ adviceFor, exitCodeOf }, { QuorateError }] = await Promise.all([
-    import("./cluster-error.js"),
-    import("@quorate/sdk"),
+    import("./cluster-error.ts"),
+    import("#sdk"),
   ]);
   const message = error instanceof Error ? error.message : String(error);
   const advice = adviceFor(error);

@@ -1,4 +1,4 @@
-import { CommandFailure } from "./command-failure.js";
+import { CommandFailure } from "./command-failure.ts";
 
 /** The conventional shell exit codes for "command not found" and "cannot execute". */
 const NOT_FOUND_EXIT_CODE = 127;

@@ -2,7 +2,7 @@ import { mkdtempDisposableSync, readdirSync, utimesSync, writeFileSync } from "n
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { writeAtomic } from "./atomic-write.js";
+import { writeAtomic } from "./atomic-write.ts";
 
 it("reports an output path that is a directory or whose directory is missing", async () => {
   const write = (): void => expect.unreachable();

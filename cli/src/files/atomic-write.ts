@@ -1,9 +1,9 @@
 import { chmodSync, chownSync, existsSync, readdirSync, realpathSync, rmSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { replaceFile } from "@quorate/common/replace-file";
-import { CommandFailure } from "../errors/command-failure.js";
-import { exitCode } from "../errors/exit-code.js";
-import { temporaryPath } from "../signals/temporary-path.js";
+import { replaceFile } from "#common/replace-file";
+import { CommandFailure } from "../errors/command-failure.ts";
+import { exitCode } from "../errors/exit-code.ts";
+import { temporaryPath } from "../signals/temporary-path.ts";
 
 /** A draft that has not been written to for this many milliseconds belongs to a process that was killed. */
 const ABANDONED_MS = 3_600_000;

@@ -1,9 +1,9 @@
 import { lstatSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
-import { makeDirectory } from "@quorate/common/make-directory";
-import { syncPath } from "@quorate/common/sync-path";
-import { CommandFailure } from "../errors/command-failure.js";
-import { exitCode } from "../errors/exit-code.js";
+import { makeDirectory } from "#common/make-directory";
+import { syncPath } from "#common/sync-path";
+import { CommandFailure } from "../errors/command-failure.ts";
+import { exitCode } from "../errors/exit-code.ts";
 
 /**
  * Creates folders that only their owner can access, and calls `fill`. If that fails, the folders are removed

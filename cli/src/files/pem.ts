@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
-import { type PemKind, pemOf } from "@quorate/common/pem";
-import { CommandFailure } from "../errors/command-failure.js";
-import { exitCode } from "../errors/exit-code.js";
+import { type PemKind, pemOf } from "#common/pem";
+import { CommandFailure } from "../errors/command-failure.ts";
+import { exitCode } from "../errors/exit-code.ts";
 
 export type { PemKind };
 

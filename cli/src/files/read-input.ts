@@ -1,6 +1,6 @@
 import { createReadStream } from "node:fs";
-import { CommandFailure } from "../errors/command-failure.js";
-import { exitCode } from "../errors/exit-code.js";
+import { CommandFailure } from "../errors/command-failure.ts";
+import { exitCode } from "../errors/exit-code.ts";
 
 /**
  * The maximum size of a file, stdin or a line that is read into memory. It exceeds the size of any request.

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { readLines, textIn } from "./text.js";
+import { readLines, textIn } from "./text.ts";
 
 const text = '{"key": "/ü"}\r\n\r\n{"key": "/\u{1f511}\u0a0d"}';
 const lines = ['{"key": "/ü"}', "", '{"key": "/\u{1f511}\u0a0d"}'];

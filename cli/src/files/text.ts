@@ -1,8 +1,8 @@
-import { isText, LineDecoder, LineError } from "@quorate/common/line-decoder";
-import { decodeTextFile } from "@quorate/common/text-encoding";
-import { CommandFailure } from "../errors/command-failure.js";
-import { exitCode } from "../errors/exit-code.js";
-import { INPUT_BYTES_MAX, inputTooLongError } from "./read-input.js";
+import { isText, LineDecoder, LineError } from "#common/line-decoder";
+import { decodeTextFile } from "#common/text-encoding";
+import { CommandFailure } from "../errors/command-failure.ts";
+import { exitCode } from "../errors/exit-code.ts";
+import { INPUT_BYTES_MAX, inputTooLongError } from "./read-input.ts";
 
 /** What Node.js substitutes for invalid UTF-8. */
 const replacement = "\uFFFD";

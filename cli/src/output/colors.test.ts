@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { type ColorChoice, colorsFor } from "./colors.js";
+import { type ColorChoice, colorsFor } from "./colors.ts";
 
 it.each<[boolean, ColorChoice, boolean, Record<string, string>]>([
   [true, "auto", true, {}],

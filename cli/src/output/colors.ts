@@ -1,6 +1,6 @@
 import pc from "picocolors";
-import type { Terminal } from "../terminal.js";
-import { ownSequence } from "./control-characters.js";
+import type { Terminal } from "../terminal.ts";
+import { ownSequence } from "./control-characters.ts";
 
 const styles = ["bold", "cyan", "dim", "green", "red", "yellow"] as const;
 

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { memoryTerminal } from "../../test-support/memory-terminal.js";
-import { colorsFor } from "./colors.js";
-import { escaping } from "./control-characters.js";
+import { memoryTerminal } from "../../test-support/memory-terminal.ts";
+import { colorsFor } from "./colors.ts";
+import { escaping } from "./control-characters.ts";
 
 it("keeps a colour, but not the same sequence in the coloured text", () => {
   const terminal = memoryTerminal();

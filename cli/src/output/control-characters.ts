@@ -1,4 +1,4 @@
-import type { Terminal } from "../terminal.js";
+import type { Terminal } from "../terminal.ts";
 
 // Any text may come from another user of the cluster, and must not control the reader's terminal. So all text
 // is escaped on its way out, and a command marks the control sequences that are its own.

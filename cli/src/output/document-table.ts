@@ -1,5 +1,5 @@
-import { escapeLine } from "./control-characters.js";
-import { type Column, padded, tableLines, widthOf } from "./table.js";
+import { escapeLine } from "./control-characters.ts";
+import { type Column, padded, tableLines, widthOf } from "./table.ts";
 
 /** The minimum column width in a streamed table, where later rows are not known in advance. */
 const GROWING_WIDTH_MIN = 12;

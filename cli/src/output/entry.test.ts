@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { entry } from "../../test-support/entry.js";
-import { entryFields, entryJson, valueJson, valueLine } from "./entry.js";
+import { entry } from "../../test-support/entry.ts";
+import { entryFields, entryJson, valueJson, valueLine } from "./entry.ts";
 
 describe("an entry in JSON", () => {
   it("an entry's JSON has exactly the documented fields, with a text value unchanged", () => {

@@ -4,13 +4,13 @@ import {
   exportMetadata,
   exportRecord,
   exportValue,
-} from "@quorate/common/backup/exported-key";
-import { isoTime } from "@quorate/common/iso-time";
-import { decodeValue } from "@quorate/common/text-encoding";
-import type { Entry } from "@quorate/sdk";
-import { escapeLine, printable } from "./control-characters.js";
-import { count, span } from "./quantity.js";
-import { fieldLines } from "./table.js";
+} from "#common/backup/exported-key";
+import { isoTime } from "#common/iso-time";
+import { decodeValue } from "#common/text-encoding";
+import type { Entry } from "#sdk";
+import { escapeLine, printable } from "./control-characters.ts";
+import { count, span } from "./quantity.ts";
+import { fieldLines } from "./table.ts";
 
 /** Converts an entry to its JSON representation. */
 export function entryJson(entry: Entry): ExportRecord {

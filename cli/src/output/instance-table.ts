@@ -1,7 +1,7 @@
-import { formatClient } from "@quorate/common/client-info";
-import type { ClientInfo, ServiceInstance } from "@quorate/sdk";
-import { escapeLine } from "./control-characters.js";
-import { type Column, tableLines } from "./table.js";
+import { formatClient } from "#common/client-info";
+import type { ClientInfo, ServiceInstance } from "#sdk";
+import { escapeLine } from "./control-characters.ts";
+import { type Column, tableLines } from "./table.ts";
 
 /** A service instance, with the service's name if several are listed, and its client process if known. */
 export interface ListedInstance extends ServiceInstance {

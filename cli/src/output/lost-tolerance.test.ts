@@ -1,6 +1,6 @@
-import type { Member } from "@quorate/sdk";
 import { expect, it } from "vitest";
-import { lostTolerance } from "./lost-tolerance.js";
+import type { Member } from "#sdk";
+import { lostTolerance } from "./lost-tolerance.ts";
 
 const member = (number: number, learner = false): Member => ({
   name: `n${number}`,

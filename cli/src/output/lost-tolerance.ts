@@ -1,4 +1,4 @@
-import type { Member } from "@quorate/sdk";
+import type { Member } from "#sdk";
 
 /**
  * Returns a warning if removing this member would leave the cluster unable to tolerate a failure. Returns

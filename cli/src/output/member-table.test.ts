@@ -1,6 +1,6 @@
-import type { Member } from "@quorate/sdk";
 import { expect, it } from "vitest";
-import { memberJson, memberTable } from "./member-table.js";
+import type { Member } from "#sdk";
+import { memberJson, memberTable } from "./member-table.ts";
 
 const voter: Member = {
   name: "n1",

@@ -1,5 +1,5 @@
-import type { Member } from "@quorate/sdk";
-import { type Column, tableLines } from "./table.js";
+import type { Member } from "#sdk";
+import { type Column, tableLines } from "./table.ts";
 
 const columns: readonly Column[] = [
   { heading: "NAME", align: "left" },

@@ -1,6 +1,6 @@
-import { CommandFailure } from "../errors/command-failure.js";
-import { exitCode } from "../errors/exit-code.js";
-import type { Terminal } from "../terminal.js";
+import { CommandFailure } from "../errors/command-failure.ts";
+import { exitCode } from "../errors/exit-code.ts";
+import type { Terminal } from "../terminal.ts";
 
 /**
  * Says that a search has left out what the user may not read.

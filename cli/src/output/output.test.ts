@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { memoryTerminal } from "../../test-support/memory-terminal.js";
-import { colorsFor } from "./colors.js";
-import { type OutputFormat, outputIn } from "./output.js";
-import { ago, count, span } from "./quantity.js";
+import { memoryTerminal } from "../../test-support/memory-terminal.ts";
+import { colorsFor } from "./colors.ts";
+import { type OutputFormat, outputIn } from "./output.ts";
+import { ago, count, span } from "./quantity.ts";
 
 const elements = [
   { key: "/a", modRevision: 7 },

@@ -1,6 +1,6 @@
-import type { Terminal } from "../terminal.js";
-import type { Colors } from "./colors.js";
-import { documentTable, GrowingTable } from "./document-table.js";
+import type { Terminal } from "../terminal.ts";
+import type { Colors } from "./colors.ts";
+import { documentTable, GrowingTable } from "./document-table.ts";
 
 /** The output formats. */
 export const outputFormats = ["text", "json", "jsonl", "yaml", "table", "raw"] as const;

@@ -1,10 +1,10 @@
 import { spawn } from "node:child_process";
 import { existsSync } from "node:fs";
 import { delimiter, join } from "node:path";
-import { CommandFailure } from "../errors/command-failure.js";
-import { exitCode } from "../errors/exit-code.js";
-import { drained } from "../files/drained.js";
-import type { Terminal } from "../terminal.js";
+import { CommandFailure } from "../errors/command-failure.ts";
+import { exitCode } from "../errors/exit-code.ts";
+import { drained } from "../files/drained.ts";
+import type { Terminal } from "../terminal.ts";
 
 /**
  * Default options of less, unless LESS is set: quit if everything fits the screen, show colours, keep the

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { entry } from "../../test-support/entry.js";
-import { pathTree, treeLines } from "./path-tree.js";
+import { entry } from "../../test-support/entry.ts";
+import { pathTree, treeLines } from "./path-tree.ts";
 
 const names = (root: string, paths: readonly string[]): string[] =>
   treeLines(

@@ -1,4 +1,4 @@
-import type { Entry, ListedNode } from "@quorate/sdk";
+import type { Entry, ListedNode } from "#sdk";
 
 /** A node of the key hierarchy, with its subtree. */
 export interface PathTree {

@@ -1,5 +1,5 @@
-import type { Terminal } from "../terminal.js";
-import { bytes, count } from "./quantity.js";
+import type { Terminal } from "../terminal.ts";
+import { bytes, count } from "./quantity.ts";
 
 const INTERVAL_MS = 1_000;
 

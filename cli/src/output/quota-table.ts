@@ -1,5 +1,5 @@
-import type { Quota } from "@quorate/sdk";
-import { type Column, tableLines } from "./table.js";
+import type { Quota } from "#sdk";
+import { type Column, tableLines } from "./table.ts";
 
 const columns: readonly Column[] = [
   { heading: "PATH", align: "left" },

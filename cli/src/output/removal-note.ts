@@ -1,4 +1,4 @@
-import type { Terminal } from "../terminal.js";
+import type { Terminal } from "../terminal.ts";
 
 /** Names on stderr what a command has removed by replacing `subject`: the items that only `before` has. */
 export function reportRemoved(

@@ -1,6 +1,6 @@
 import stringWidth from "string-width";
 import { expect, it, vi } from "vitest";
-import { tableLines } from "./table.js";
+import { tableLines } from "./table.ts";
 
 vi.mock("string-width", { spy: true });
 

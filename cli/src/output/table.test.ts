@@ -1,8 +1,8 @@
 import { stripVTControlCharacters } from "node:util";
 import { describe, expect, it } from "vitest";
-import { nodeTable } from "../cluster/node-table.js";
-import { colorsFor } from "./colors.js";
-import { tableLines, widthOf } from "./table.js";
+import { nodeTable } from "../cluster/node-table.ts";
+import { colorsFor } from "./colors.ts";
+import { tableLines, widthOf } from "./table.ts";
 
 describe("a table", () => {
   it("aligns names left and numbers right, without trailing spaces", () => {

@@ -1,5 +1,5 @@
 import stringWidth from "string-width";
-import { escapeLine } from "./control-characters.js";
+import { escapeLine } from "./control-characters.ts";
 
 /** Longer text wraps in any terminal, and is slow to measure. */
 const MEASURED_LENGTH_MAX = 256;

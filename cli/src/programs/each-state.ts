@@ -1,7 +1,7 @@
-import { exitCode } from "../errors/exit-code.js";
-import { untilAborted } from "../signals/interruption.js";
-import type { Terminal } from "../terminal.js";
-import { type ProgramInput, type ProgramLine, runProgram } from "./run-program.js";
+import { exitCode } from "../errors/exit-code.ts";
+import { untilAborted } from "../signals/interruption.ts";
+import type { Terminal } from "../terminal.ts";
+import { type ProgramInput, type ProgramLine, runProgram } from "./run-program.ts";
 
 /** An object that notifies listeners when it changes. */
 export interface Followed {

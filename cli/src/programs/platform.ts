@@ -1,6 +1,6 @@
 import { closeSync, openSync } from "node:fs";
-import { CommandFailure } from "../errors/command-failure.js";
-import { exitCode } from "../errors/exit-code.js";
+import { CommandFailure } from "../errors/command-failure.ts";
+import { exitCode } from "../errors/exit-code.ts";
 
 /** Windows has no process groups, no signals between processes, and no `sh`. */
 export const isWindows = process.platform === "win32";

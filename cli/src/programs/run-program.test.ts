@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { runProgram } from "./run-program.js";
+import { runProgram } from "./run-program.ts";
 
 it.each([
   ["", 0],

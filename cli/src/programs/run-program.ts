@@ -1,9 +1,9 @@
 import { type ChildProcess, spawnSync } from "node:child_process";
-import { type ExitCode, exitCode, signalExitCode } from "../errors/exit-code.js";
-import { startFailure } from "../errors/start-failure.js";
-import { endingSignalOf } from "../signals/signals.js";
-import { isWindows } from "./platform.js";
-import { startProgram } from "./start-program.js";
+import { type ExitCode, exitCode, signalExitCode } from "../errors/exit-code.ts";
+import { startFailure } from "../errors/start-failure.ts";
+import { endingSignalOf } from "../signals/signals.ts";
+import { isWindows } from "./platform.ts";
+import { startProgram } from "./start-program.ts";
 
 /** The grace period between the termination signal and SIGKILL, in milliseconds. */
 const KILL_GRACE_MS = 5_000;

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { delimiter, join } from "node:path";
-import { nodeFlags } from "@quorate/common/node-flags";
-import { isSameFile } from "./same-file.js";
+import { nodeFlags } from "#common/node-flags";
+import { isSameFile } from "./same-file.ts";
 
 /**
  * Returns the words that a shell puts before the file `command` to start a node: `node` and its flags.

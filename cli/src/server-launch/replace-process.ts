@@ -1,6 +1,6 @@
-import { nodeFlags } from "@quorate/common/node-flags";
-import { inheritedFiles } from "../files/inherited-files.js";
-import { isSameFile } from "./same-file.js";
+import { nodeFlags } from "#common/node-flags";
+import { inheritedFiles } from "../files/inherited-files.ts";
+import { isSameFile } from "./same-file.ts";
 
 /**
  * Runs this process's command again with the flags that a node needs, and then does not return. The process

@@ -1,7 +1,7 @@
-import { CommandFailure } from "../errors/command-failure.js";
-import { type ExitCode, signalExitCode } from "../errors/exit-code.js";
-import type { Terminal } from "../terminal.js";
-import { type EndingSignal, endingSignals, isEndingSignal } from "./signals.js";
+import { CommandFailure } from "../errors/command-failure.ts";
+import { type ExitCode, signalExitCode } from "../errors/exit-code.ts";
+import type { Terminal } from "../terminal.ts";
+import { type EndingSignal, endingSignals, isEndingSignal } from "./signals.ts";
 
 /** Listens for termination signals until `stop` is called. */
 export interface Interruption {

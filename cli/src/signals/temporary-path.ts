@@ -1,5 +1,5 @@
 import { rmSync } from "node:fs";
-import { endingSignals } from "./signals.js";
+import { endingSignals } from "./signals.ts";
 
 /** Removes a file or directory, if it still exists, when the scope ends or a signal ends the process. */
 export function temporaryPath(path: string): Disposable {

@@ -1,7 +1,7 @@
 // A backup is gzipped JSON lines: a header, the records of `auth-records.ts`, the records of
 // `exported-key.ts`, and a trailer with a checksum of all earlier lines.
 import { createHash } from "node:crypto";
-import { parseObject } from "../json.js";
+import { parseObject } from "../json.ts";
 
 const FORMAT_VERSION = 2;
 /** Releases up to 0.7.0 give this version to a backup without users. It has the same layout. */

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { endsLease, planKey, reasonToLeave, rollbackRules } from "./copy-plan.js";
+import { endsLease, planKey, reasonToLeave, rollbackRules } from "./copy-plan.ts";
 
 const bytes = (text) => new TextEncoder().encode(text);
 const rules = { changed: true, leased: false, includesState: () => false };

@@ -1,11 +1,11 @@
 // Decides what a key becomes when it is written again: by `import`, `rollback`, `cp`, `mv`, `backup restore` or
 // the console. It keeps its lifetime, or is left out. It is made permanent only on request.
-import { parseObject } from "../json.js";
-import { KEY_TTL_MS_MAX, KEY_TTL_MS_MIN } from "../key-ttl.js";
-import { idsRecordPath, isIdsRecord, parseCounter } from "../recipes/recipe-state.js";
-import { decodeValue } from "../text-encoding.js";
-import { type ExportedKey, type ExportedMetadata, exportedKeyOf } from "./exported-key.js";
-import { type ClassifiedKey, classifyKey } from "./saved-state.js";
+import { parseObject } from "../json.ts";
+import { KEY_TTL_MS_MAX, KEY_TTL_MS_MIN } from "../key-ttl.ts";
+import { idsRecordPath, isIdsRecord, parseCounter } from "../recipes/recipe-state.ts";
+import { decodeValue } from "../text-encoding.ts";
+import { type ExportedKey, type ExportedMetadata, exportedKeyOf } from "./exported-key.ts";
+import { type ClassifiedKey, classifyKey } from "./saved-state.ts";
 
 type LeaseId = ExportedMetadata["lease"];
 

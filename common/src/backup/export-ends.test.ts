@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { isCompleteExport, withEndMarks } from "./export-ends.js";
+import { isCompleteExport, withEndMarks } from "./export-ends.ts";
 
 const formats = {
   JSON: (key) => `${JSON.stringify({ key, value: " \t}" })}\n`,

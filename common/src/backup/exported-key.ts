@@ -1,6 +1,6 @@
 // One key as a line of JSON, in exports and in backups.
-import { isoTime } from "../iso-time.js";
-import { decodeValue } from "../text-encoding.js";
+import { isoTime } from "../iso-time.ts";
+import { decodeValue } from "../text-encoding.ts";
 
 /** A value in JSON: text if it is valid UTF-8, otherwise base64. */
 export interface ExportedValue {

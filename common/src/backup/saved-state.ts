@@ -1,5 +1,5 @@
-import { type KeyRole, roleOf } from "../recipes/recipe-state.js";
-import type { ExportedKey } from "./exported-key.js";
+import { type KeyRole, roleOf } from "../recipes/recipe-state.ts";
+import type { ExportedKey } from "./exported-key.ts";
 
 /** An exported key, and what the export shows it to be. */
 export interface ClassifiedKey {

@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { buffer } from "node:stream/consumers";
 import { expect, it } from "vitest";
-import { encodeSnapshotFile, InvalidSnapshot, SnapshotReader, snapshotBytes } from "./snapshot-file.js";
+import { encodeSnapshotFile, InvalidSnapshot, SnapshotReader, snapshotBytes } from "./snapshot-file.ts";
 
 const state = randomBytes(100);
 const header = {

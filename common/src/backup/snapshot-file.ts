@@ -1,7 +1,7 @@
 // A snapshot file is a physical backup. It has a header of fixed size (a signature line, then JSON padded
 // with spaces), a copy of `state.db`, and the SHA-256 of both.
 import { createHash } from "node:crypto";
-import { parseObject } from "../json.js";
+import { parseObject } from "../json.ts";
 
 const SIGNATURE = Buffer.from("quorate snapshot\n");
 const GZIP_SIGNATURE = Buffer.from([0x1f, 0x8b]);

@@ -1,6 +1,6 @@
-import { span } from "../format.js";
-import type { Finding } from "./finding.js";
-import { isLeader, type NodeSurvey, nameOf } from "./survey.js";
+import { span } from "../format.ts";
+import type { Finding } from "./finding.ts";
+import { isLeader, type NodeSurvey, nameOf } from "./survey.ts";
 
 /** Checks the backups of all nodes: the leader takes them, and any node may become the leader. */
 export function backupFindings(nodes: readonly NodeSurvey[]): Finding[] {

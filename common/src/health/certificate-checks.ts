@@ -1,6 +1,6 @@
-import { count, span } from "../format.js";
-import type { Finding, NodeFinding } from "./finding.js";
-import type { NodeSurvey, ReportInfo } from "./survey.js";
+import { count, span } from "../format.ts";
+import type { Finding, NodeFinding } from "./finding.ts";
+import type { NodeSurvey, ReportInfo } from "./survey.ts";
 
 /** How long before its expiry a certificate should be renewed, in milliseconds: 30 days. */
 const CERTIFICATE_LEFT_MS = 30 * 86_400_000;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { checkHealth } from "./checks.js";
-import { clusterFindings } from "./cluster-checks.js";
-import { nodeFindings } from "./node-checks.js";
+import { checkHealth } from "./checks.ts";
+import { clusterFindings } from "./cluster-checks.ts";
+import { nodeFindings } from "./node-checks.ts";
 import {
   type ClusterSurvey,
   leadershipOf,
@@ -9,7 +9,7 @@ import {
   type NodeSurvey,
   type ReportInfo,
   type StatusInfo,
-} from "./survey.js";
+} from "./survey.ts";
 
 const now = new Date("2026-12-21T03:00:00Z");
 const DAY_MS = 86_400_000;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { jobRecordText } from "../recipes/job-record.js";
-import { jobNotes, jobProblems, readJob } from "./jobs.js";
+import { jobRecordText } from "../recipes/job-record.ts";
+import { jobNotes, jobProblems, readJob } from "./jobs.ts";
 
 const time = (text) => `2026-03-0${text}:00.000Z`;
 const run = { startedAt: time("1T03:00"), token: 7, client: { application: "shop", host: "web-1" } };

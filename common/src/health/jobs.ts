@@ -1,15 +1,15 @@
 // The state of scheduled jobs, for `quorate cron ls`, `quorate doctor` and the console.
-import { formatClient } from "../client-info.js";
-import { span } from "../format.js";
+import { formatClient } from "../client-info.ts";
+import { span } from "../format.ts";
 import {
   type JobRun,
   type JobRuns,
   jobRecordPath,
   parseJobRecord,
   withoutUnfinishedRun,
-} from "../recipes/job-record.js";
-import { parseSequentialPath, queueStart } from "../recipes/lock-queues.js";
-import type { StoreReader } from "./store-reader.js";
+} from "../recipes/job-record.ts";
+import { parseSequentialPath, queueStart } from "../recipes/lock-queues.ts";
+import type { StoreReader } from "./store-reader.ts";
 
 /** How late a run may start, in milliseconds. It allows for a takeover, and for clocks that differ. */
 const LATE_MS_MAX = 60_000;

@@ -1,5 +1,5 @@
-import type { Finding } from "./finding.js";
-import { type ClusterSurvey, nameOf } from "./survey.js";
+import type { Finding } from "./finding.ts";
+import { type ClusterSurvey, nameOf } from "./survey.ts";
 
 /** Reports each broken peer connection, from the point of view of the dialling node. */
 export function linkFindings({ nodes }: ClusterSurvey): Finding[] {

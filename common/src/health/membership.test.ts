@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { decisiveZone } from "./membership.js";
-import type { MemberInfo } from "./survey.js";
+import { decisiveZone } from "./membership.ts";
+import type { MemberInfo } from "./survey.ts";
 
 /** Builds members from the zones of the voters and of the learners. */
 const members = (voters: readonly string[], learners: readonly string[] = []): MemberInfo[] =>

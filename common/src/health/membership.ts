@@ -1,4 +1,4 @@
-import type { MemberInfo } from "./survey.js";
+import type { MemberInfo } from "./survey.ts";
 
 /** The size of a quorum. */
 export function majorityOf(voters: number): number {

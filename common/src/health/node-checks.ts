@@ -1,9 +1,9 @@
-import { bytes, count, span } from "../format.js";
-import { quantileMs } from "../histogram.js";
-import { backupFindings } from "./backup-checks.js";
-import { certificateExpiry, tlsFiles } from "./certificate-checks.js";
-import { configurationFindings } from "./configuration-checks.js";
-import type { Finding, NodeFinding } from "./finding.js";
+import { bytes, count, span } from "../format.ts";
+import { quantileMs } from "../histogram.ts";
+import { backupFindings } from "./backup-checks.ts";
+import { certificateExpiry, tlsFiles } from "./certificate-checks.ts";
+import { configurationFindings } from "./configuration-checks.ts";
+import type { Finding, NodeFinding } from "./finding.ts";
 import {
   type ClusterSurvey,
   isLeader,
@@ -11,7 +11,7 @@ import {
   nameOf,
   type ReportInfo,
   type StatusInfo,
-} from "./survey.js";
+} from "./survey.ts";
 
 /** The fractions of a limit at which a resource counts as nearly full, and as full. */
 const NEARLY_FULL = 0.8;

@@ -1,7 +1,7 @@
-import { count } from "../format.js";
-import { GroupPaths, parseAssignment } from "../recipes/partition-groups.js";
-import type { Finding } from "./finding.js";
-import type { StoreReader } from "./store-reader.js";
+import { count } from "../format.ts";
+import { GroupPaths, parseAssignment } from "../recipes/partition-groups.ts";
+import type { Finding } from "./finding.ts";
+import type { StoreReader } from "./store-reader.ts";
 
 /** The delay before unowned partitions are checked again, in milliseconds, since a handover may be in progress. */
 const HAND_OVER_MS = 2_000;

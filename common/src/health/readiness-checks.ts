@@ -1,5 +1,5 @@
-import type { Finding } from "./finding.js";
-import { type NodeSurvey, nameOf } from "./survey.js";
+import type { Finding } from "./finding.ts";
+import { type NodeSurvey, nameOf } from "./survey.ts";
 
 /** Reports a voter that has a leader but cannot serve. A learner is expected to be catching up. */
 export function unreadyVoter(node: NodeSurvey): Finding[] {

@@ -1,7 +1,7 @@
-import { isRange, patternProblem } from "../rule-patterns.js";
-import { type PathRule, ruleText } from "../rule-text.js";
-import type { Finding } from "./finding.js";
-import type { StoreReader } from "./store-reader.js";
+import { isRange, patternProblem } from "../rule-patterns.ts";
+import { type PathRule, ruleText } from "../rule-text.ts";
+import type { Finding } from "./finding.ts";
+import type { StoreReader } from "./store-reader.ts";
 
 /**
  * Reports deny rules that protect less than they seem to. Nodes accept no such rule, but keep those of an

@@ -1,6 +1,6 @@
-import { rejectedCertificateAdvice } from "./certificate-checks.js";
-import type { Finding } from "./finding.js";
-import { type ClusterSurvey, type NodeSurvey, nameOf, type StartingNode } from "./survey.js";
+import { rejectedCertificateAdvice } from "./certificate-checks.ts";
+import type { Finding } from "./finding.ts";
+import { type ClusterSurvey, type NodeSurvey, nameOf, type StartingNode } from "./survey.ts";
 
 /** Describes a node that runs, but has not opened its client port. */
 export function startingProblem({ isVerified, reason }: StartingNode): string {

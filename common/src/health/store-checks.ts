@@ -1,16 +1,16 @@
-import { count } from "../format.js";
-import { wholeStore } from "../pathless-keys.js";
-import { eachPermitted } from "../recipes/each-limited.js";
-import { jobOfRecord } from "../recipes/job-record.js";
-import { QueuePaths, queueOfDeadLetter } from "../recipes/message-queues.js";
-import { groupOfAssignment } from "../recipes/partition-groups.js";
-import { searchPaths } from "../recipes/path-search.js";
-import { shellWord } from "../shell-word.js";
-import type { Finding } from "./finding.js";
-import { jobProblems, readJob } from "./jobs.js";
-import { partitionFindings, unownedWork } from "./partition-checks.js";
-import { ruleFindings } from "./rule-checks.js";
-import type { StoreReader } from "./store-reader.js";
+import { count } from "../format.ts";
+import { wholeStore } from "../pathless-keys.ts";
+import { eachPermitted } from "../recipes/each-limited.ts";
+import { jobOfRecord } from "../recipes/job-record.ts";
+import { QueuePaths, queueOfDeadLetter } from "../recipes/message-queues.ts";
+import { groupOfAssignment } from "../recipes/partition-groups.ts";
+import { searchPaths } from "../recipes/path-search.ts";
+import { shellWord } from "../shell-word.ts";
+import type { Finding } from "./finding.ts";
+import { jobProblems, readJob } from "./jobs.ts";
+import { partitionFindings, unownedWork } from "./partition-checks.ts";
+import { ruleFindings } from "./rule-checks.ts";
+import type { StoreReader } from "./store-reader.ts";
 
 /** When the search for recipes gives up. It takes a second or two on a typical cluster. */
 const searchLimits = { pagesMax: 300, foundMax: 2_000 };

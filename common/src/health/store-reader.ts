@@ -1,5 +1,5 @@
-import type { ListNames } from "../recipes/path-search.js";
-import type { PathRule } from "../rule-text.js";
+import type { ListNames } from "../recipes/path-search.ts";
+import type { PathRule } from "../rule-text.ts";
 
 /** The reads with which the command line and the console describe recipes, each with its user's permissions. */
 export interface StoreReader {

@@ -1,6 +1,6 @@
 // The input of the health checks. The SDK's `Member`, `NodeStatus` and `NodeReport` satisfy these types, and
 // document their fields; the console converts its JSON to them.
-import type { Histogram } from "../histogram.js";
+import type { Histogram } from "../histogram.ts";
 
 export interface MemberInfo {
   readonly name: string;

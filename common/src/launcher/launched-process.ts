@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { closeSync, openSync } from "node:fs";
-import { killOnExit } from "./kill-on-exit.js";
-import type { Command } from "./server-command.js";
+import { killOnExit } from "./kill-on-exit.ts";
+import type { Command } from "./server-command.ts";
 
 /** Where the output of a process goes. */
 export type Output =

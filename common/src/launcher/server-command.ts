@@ -1,5 +1,5 @@
 import { fileURLToPath } from "node:url";
-import { nodeFlags } from "../node-flags.js";
+import { nodeFlags } from "../node-flags.ts";
 
 const FOLLOW_PARENT = fileURLToPath(new URL("./follow-parent.cjs", import.meta.url));
 

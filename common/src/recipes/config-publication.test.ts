@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { publication } from "./config-publication.js";
-import { readStoredState } from "./config-state.js";
-import { ConfigPaths } from "./configurations.js";
+import { publication } from "./config-publication.ts";
+import { readStoredState } from "./config-state.ts";
+import { ConfigPaths } from "./configurations.ts";
 
 const paths = new ConfigPaths("/c");
 

@@ -1,5 +1,5 @@
-import type { StoredState } from "./config-state.js";
-import { type ConfigPaths, configBounds } from "./configurations.js";
+import type { StoredState } from "./config-state.ts";
+import { type ConfigPaths, configBounds } from "./configurations.ts";
 
 /** A transaction on the keys of a configuration. */
 export interface ConfigTransaction {

@@ -1,5 +1,5 @@
 // What the command line and the console check in place of the readers, whose schemas they do not have.
-import { parseJson } from "../json.js";
+import { parseJson } from "../json.ts";
 
 /** Parses the edited text of `what`. Rejects numbers that readers of the configuration would round. */
 export function parseEdited(

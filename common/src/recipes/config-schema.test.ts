@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { compileSchema } from "./config-schema.js";
+import { compileSchema } from "./config-schema.ts";
 
 const number = { type: "number" };
 

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { readStoredState } from "./config-state.js";
-import { ConfigPaths } from "./configurations.js";
+import { readStoredState } from "./config-state.ts";
+import { ConfigPaths } from "./configurations.ts";
 
 it("a key that is not JSON is plain text unless the last version has it", () => {
   const paths = new ConfigPaths("/c");

@@ -1,6 +1,6 @@
-import type { SchemaIssue } from "./config-schema.js";
-import { type ConfigVersion, StoredVersions } from "./config-versions.js";
-import type { ConfigEntry, ConfigPaths } from "./configurations.js";
+import type { SchemaIssue } from "./config-schema.ts";
+import { type ConfigVersion, StoredVersions } from "./config-versions.ts";
+import type { ConfigEntry, ConfigPaths } from "./configurations.ts";
 
 /** A document as it is stored. */
 export interface StoredDocument {

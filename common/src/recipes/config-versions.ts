@@ -1,4 +1,4 @@
-import { type ConfigEntry, type ConfigPaths, documentNamePattern } from "./configurations.js";
+import { type ConfigEntry, type ConfigPaths, documentNamePattern } from "./configurations.ts";
 
 /** A retained version of a configuration, with every document as it was published. */
 export interface ConfigVersion {

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { ConfigPaths } from "./configurations.js";
+import { ConfigPaths } from "./configurations.ts";
 
 const paths = new ConfigPaths("/c");
 

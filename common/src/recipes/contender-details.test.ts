@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { withOwners } from "./contender-details.js";
+import { withOwners } from "./contender-details.ts";
 
 const contenders = (count) =>
   Array.from({ length: count }, (_, at) => ({

@@ -1,17 +1,17 @@
 // What a queue entry does not say about a contender: its process, and its times.
 
-import { isoTime } from "../iso-time.js";
-import { eachLimited } from "./each-limited.js";
-import { type Contender, minRevisionFor, type QueueLister, type QueueRead } from "./lock-contenders.js";
+import { isoTime } from "../iso-time.ts";
+import { eachLimited } from "./each-limited.ts";
+import { type Contender, minRevisionFor, type QueueLister, type QueueRead } from "./lock-contenders.ts";
 import {
   acquisitionOf,
   detachedRemainingMs,
   type KeyChange,
   type LeaseFacts,
   type ListQueue,
-} from "./lock-holders.js";
-import type { QueuedEntry } from "./lock-queues.js";
-import { unless } from "./unless.js";
+} from "./lock-holders.ts";
+import type { QueuedEntry } from "./lock-queues.ts";
+import { unless } from "./unless.ts";
 
 /** Up to this many sessions are looked up one by one. For more, listing all sessions is cheaper. */
 const LOOKUPS_MAX = 50;

@@ -1,6 +1,6 @@
 // Reads and removes the dead letters of a queue, for the SDK, the command line and the console.
-import { eachLimited } from "./each-limited.js";
-import type { QueuePaths } from "./message-queues.js";
+import { eachLimited } from "./each-limited.ts";
+import type { QueuePaths } from "./message-queues.ts";
 
 /** The letters that are read at once in order to remove them. */
 const PAGE_LETTERS = 100;

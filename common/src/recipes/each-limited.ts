@@ -1,4 +1,4 @@
-import { unless } from "./unless.js";
+import { unless } from "./unless.ts";
 
 /** Maximum concurrent reads, so that one caller does not starve other clients. */
 const READS_AT_ONCE = 16;

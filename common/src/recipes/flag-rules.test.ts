@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { flagsProblem, hasValidFlags } from "./flag-rules.js";
+import { flagsProblem, hasValidFlags } from "./flag-rules.ts";
 
 function problemOf(version: unknown): string | undefined {
   const targeting = { if: [{ sem_ver: [{ var: "version" }, ">=", version] }, "on", null] };

@@ -1,7 +1,7 @@
 // The keys of a scheduled job. The job's own key is its lock, and holds the time up to which the schedule has
 // been carried out. The keys below it sort after the entries of the lock's queue.
-import type { ClientDescription } from "../client-info.js";
-import { parseObject } from "../json.js";
+import type { ClientDescription } from "../client-info.ts";
+import { parseObject } from "../json.ts";
 
 /** The path of the job's `JobRecord`. */
 export const jobRecordPath = (key: string): string => `${key}/job-record`;

@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
-import { ConfigPaths } from "./configurations.js";
-import * as locks from "./lock-queues.js";
-import { claimOf, isClaim, messageOfClaim, QueuePaths } from "./message-queues.js";
-import { GroupPaths, groupOfAssignment, parseAssignment, parsePartitionLock } from "./partition-groups.js";
+import { ConfigPaths } from "./configurations.ts";
+import * as locks from "./lock-queues.ts";
+import { claimOf, isClaim, messageOfClaim, QueuePaths } from "./message-queues.ts";
+import { GroupPaths, groupOfAssignment, parseAssignment, parsePartitionLock } from "./partition-groups.ts";
 
 // The SDK builds these paths; the console and the CLI parse them.
 

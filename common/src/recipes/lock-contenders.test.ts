@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { contendersOf, type ContenderEntry as Entry } from "./lock-contenders.js";
+import { contendersOf, type ContenderEntry as Entry } from "./lock-contenders.ts";
 
 function entry(path: string, createRevision: number, lease = 7): Entry {
   return { path, createRevision, lease, text: () => `at ${createRevision}` } as Entry;

@@ -1,9 +1,9 @@
 // Who holds and who waits for a lock, for the SDK's `who`, its timeouts and the command line.
 
-import { parseObject } from "../json.js";
-import type { QueuedEntry, QueueKind } from "./lock-queues.js";
-import { holdersAmong, innerQueues, isInQueue, queueAt, queuePositionOf } from "./lock-queues.js";
-import { isClaim } from "./message-queues.js";
+import { parseObject } from "../json.ts";
+import type { QueuedEntry, QueueKind } from "./lock-queues.ts";
+import { holdersAmong, innerQueues, isInQueue, queueAt, queuePositionOf } from "./lock-queues.ts";
+import { isClaim } from "./message-queues.ts";
 
 /** Keys in each page of a queue. */
 const PAGE_NODES = 1_000;

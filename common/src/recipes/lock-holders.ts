@@ -9,8 +9,8 @@ import {
   readersOf,
   releaseRequestPath,
   writersOf,
-} from "./lock-queues.js";
-import { unless } from "./unless.js";
+} from "./lock-queues.ts";
+import { unless } from "./unless.ts";
 
 /** Maximum keys to read when looking for etcd clients in a queue. */
 const QUEUE_KEYS_MAX = 1_000;

@@ -1,5 +1,5 @@
 // The key layout of a message queue: QUEUE/messages/LANE/SEQUENCE, and QUEUE/dead/NAME for dead letters.
-import { parseSequentialPath } from "./lock-queues.js";
+import { parseSequentialPath } from "./lock-queues.ts";
 
 /** The children of a queue's key. */
 export const queueDirectories = { messages: "messages", dead: "dead" } as const;

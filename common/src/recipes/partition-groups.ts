@@ -1,5 +1,5 @@
 // The key layout of a group of workers that share partitions.
-import { parseObject } from "../json.js";
+import { parseObject } from "../json.ts";
 
 /** The children of a group's key. */
 const groupDirectories = { workers: "workers", partitions: "partitions" } as const;

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { searchPaths } from "./path-search.js";
+import { searchPaths } from "./path-search.ts";
 
 /** Lists a store with these keys. */
 function storeOf(keys) {

@@ -1,6 +1,6 @@
 // Finds the instances of a recipe, such as jobs or queues, by the paths of their keys.
-import { wholeStore } from "../pathless-keys.js";
-import { eachLimited } from "./each-limited.js";
+import { wholeStore } from "../pathless-keys.ts";
+import { eachLimited } from "./each-limited.ts";
 
 /** The keys in one page. */
 const PAGE_KEYS = 1_000;

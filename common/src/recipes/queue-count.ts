@@ -1,5 +1,5 @@
 // Counts the messages of a queue, for the SDK, the command line and the console.
-import { messageOfClaim, type QueuePaths } from "./message-queues.js";
+import { messageOfClaim, type QueuePaths } from "./message-queues.ts";
 
 /** Lists the next names below the queue, recursively. The first page has neither option. */
 export type ListQueuePage = (page: { readonly after?: string; readonly revision?: number }) => Promise<{

@@ -1,4 +1,4 @@
-import { parseObject } from "../json.js";
+import { parseObject } from "../json.ts";
 
 /** The state of a configuration or a service, as an application saves it. */
 export interface ReaderSnapshot {

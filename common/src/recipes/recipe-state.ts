@@ -1,8 +1,8 @@
-import { decodeValue } from "../text-encoding.js";
-import { jobOfRecord, parseJobRecord } from "./job-record.js";
-import { type QueuedEntry, queuePositionOf, releaseRequestTarget } from "./lock-queues.js";
-import { isQueueKey } from "./message-queues.js";
-import { groupOfAssignment, isAssignment } from "./partition-groups.js";
+import { decodeValue } from "../text-encoding.ts";
+import { jobOfRecord, parseJobRecord } from "./job-record.ts";
+import { type QueuedEntry, queuePositionOf, releaseRequestTarget } from "./lock-queues.ts";
+import { isQueueKey } from "./message-queues.ts";
+import { groupOfAssignment, isAssignment } from "./partition-groups.ts";
 
 /** The path of the key that marks `key` as the counter of `ids`. */
 export const idsRecordPath = (key: string): string => `${key}/ids-record`;

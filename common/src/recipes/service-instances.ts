@@ -1,6 +1,6 @@
 // The layout of a service: every key directly below its directory is an instance.
-import { parseObject } from "../json.js";
-import { parseSequentialPath } from "./lock-queues.js";
+import { parseObject } from "../json.ts";
+import { parseSequentialPath } from "./lock-queues.ts";
 
 /** The status of an instance. Only instances that are `up` are picked. */
 export type InstanceStatus = "up" | "unhealthy" | "draining";

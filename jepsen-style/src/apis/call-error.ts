@@ -1,5 +1,5 @@
 import { status } from "@grpc/grpc-js";
-import { QuorateError } from "@quorate/sdk";
+import { QuorateError } from "#sdk";
 
 /** The statuses with which etcd rejects a request without applying it. */
 const REJECTIONS: ReadonlySet<status> = new Set([

@@ -5,11 +5,11 @@ import {
   Lock,
   RangeRequest_SortOrder as SortOrder,
   RangeRequest_SortTarget as SortTarget,
-} from "@quorate/proto/etcd";
-import { EtcdError } from "./call-error.js";
-import type { EtcdSession } from "./etcd-session.js";
-import { compareOf, opOf, rangeBelow, storedOf } from "./etcd-store.js";
-import { countDown, type Limits } from "./limits.js";
+} from "#proto/etcd";
+import { EtcdError } from "./call-error.ts";
+import type { EtcdSession } from "./etcd-session.ts";
+import { compareOf, opOf, rangeBelow, storedOf } from "./etcd-store.ts";
+import { countDown, type Limits } from "./limits.ts";
 
 /** A contender for a lock or an election. */
 export interface Contender {

@@ -1,9 +1,9 @@
-import { Lease } from "@quorate/proto/etcd";
-import { EtcdError, ignoreCallError } from "./call-error.js";
-import { etcdStore } from "./etcd-store.js";
-import type { GrpcConnection } from "./grpc-connection.js";
-import type { Limits } from "./limits.js";
-import type { Store } from "./store.js";
+import { Lease } from "#proto/etcd";
+import { EtcdError, ignoreCallError } from "./call-error.ts";
+import { etcdStore } from "./etcd-store.ts";
+import type { GrpcConnection } from "./grpc-connection.ts";
+import type { Limits } from "./limits.ts";
+import type { Store } from "./store.ts";
 
 /** Keepalives per time to live. Each must be answered before the next is due. */
 const KEEPALIVES_PER_TTL = 4;

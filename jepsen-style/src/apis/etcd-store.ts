@@ -9,10 +9,10 @@ import {
   type RequestOpSchema,
   Compare_CompareTarget as Target,
   Watch,
-} from "@quorate/proto/etcd";
-import { EtcdError } from "./call-error.js";
-import type { GrpcConnection } from "./grpc-connection.js";
-import type { Condition, Store, Stored, Write } from "./store.js";
+} from "#proto/etcd";
+import { EtcdError } from "./call-error.ts";
+import type { GrpcConnection } from "./grpc-connection.ts";
+import type { Condition, Store, Stored, Write } from "./store.ts";
 
 /** Implements Store on the etcd API. */
 export function etcdStore(etcd: GrpcConnection): Store {

@@ -9,13 +9,13 @@ import {
   type StatusObject,
   status,
 } from "@grpc/grpc-js";
-import { expectedServer } from "@quorate/proto";
-import { etcdCodecOf } from "@quorate/proto/etcd";
-import type { ConnectOptions } from "@quorate/sdk";
 import { hostOf } from "#common/address";
-import type { Api } from "./api.js";
-import { EtcdError } from "./call-error.js";
-import { countDown, type Limits } from "./limits.js";
+import { expectedServer } from "#proto";
+import { etcdCodecOf } from "#proto/etcd";
+import type { ConnectOptions } from "#sdk";
+import type { Api } from "./api.ts";
+import { EtcdError } from "./call-error.ts";
+import { countDown, type Limits } from "./limits.ts";
 
 /** Interval between checks for a connected node, in milliseconds. */
 const CONNECT_POLL_MS = 20;

@@ -1,10 +1,10 @@
 import { status } from "@grpc/grpc-js";
 import { describe, expect, test } from "vitest";
-import { seededRandom } from "../random/seeded-random.js";
-import { EtcdError } from "./call-error.js";
-import { Interruptions, interrupted, isInterruption } from "./interruptions.js";
-import type { Limits } from "./limits.js";
-import type { Store } from "./store.js";
+import { seededRandom } from "../random/seeded-random.ts";
+import { EtcdError } from "./call-error.ts";
+import { Interruptions, interrupted, isInterruption } from "./interruptions.ts";
+import type { Limits } from "./limits.ts";
+import type { Store } from "./store.ts";
 
 const limits = { timeoutMs: 1_000 };
 const unknown = new EtcdError(status.DEADLINE_EXCEEDED, "too late");

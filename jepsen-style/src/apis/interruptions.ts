@@ -1,7 +1,7 @@
-import type { Random } from "../random/seeded-random.js";
-import { ignoreCallError, isCallError } from "./call-error.js";
-import type { Limits } from "./limits.js";
-import type { Store } from "./store.js";
+import type { Random } from "../random/seeded-random.ts";
+import { ignoreCallError, isCallError } from "./call-error.ts";
+import type { Limits } from "./limits.ts";
+import type { Store } from "./store.ts";
 
 /** How often and how soon calls of one kind are interrupted. */
 export interface Odds {

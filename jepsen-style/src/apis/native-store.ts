@@ -1,5 +1,5 @@
-import { compare, type Entry, op, type Quorate } from "@quorate/sdk";
-import type { Condition, Store, Stored, Write } from "./store.js";
+import { compare, type Entry, op, type Quorate } from "#sdk";
+import type { Condition, Store, Stored, Write } from "./store.ts";
 
 /** Implements Store on the SDK. */
 export function nativeStore(quorate: Quorate): Store {

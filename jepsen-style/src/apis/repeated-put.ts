@@ -1,8 +1,8 @@
 import { status } from "@grpc/grpc-js";
-import { KVService, SessionService } from "@quorate/proto";
-import { EtcdError, ignoreCallError } from "./call-error.js";
-import type { GrpcConnection } from "./grpc-connection.js";
-import type { Limits } from "./limits.js";
+import { KVService, SessionService } from "#proto";
+import { EtcdError, ignoreCallError } from "./call-error.ts";
+import type { GrpcConnection } from "./grpc-connection.ts";
+import type { Limits } from "./limits.ts";
 
 /**
  * Sends a native put twice with one sequence number, as a client does after it has lost a response. The SDK

@@ -1,4 +1,4 @@
-import type { Limits } from "./limits.js";
+import type { Limits } from "./limits.ts";
 
 /** A key with its value. */
 export interface Stored {

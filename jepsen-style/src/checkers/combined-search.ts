@@ -1,8 +1,8 @@
-import type { Machine } from "../models/model.js";
-import type { Span } from "./event-list.js";
-import { Race } from "./race.js";
-import type { LongestPrefix, Search, SearchStatus } from "./search.js";
-import type { Sweeps } from "./sweeps.js";
+import type { Machine } from "../models/model.ts";
+import type { Span } from "./event-list.ts";
+import { Race } from "./race.ts";
+import type { LongestPrefix, Search, SearchStatus } from "./search.ts";
+import type { Sweeps } from "./sweeps.ts";
 
 /**
  * Decides one partition. If the searches find no order, it tests the groups of states that they relied on,

@@ -1,6 +1,6 @@
-import type { Model, Operation } from "../models/model.js";
-import type { Refutation } from "./linearizability.js";
-import type { StuckOrder } from "./stuck-orders.js";
+import type { Model, Operation } from "../models/model.ts";
+import type { Refutation } from "./linearizability.ts";
+import type { StuckOrder } from "./stuck-orders.ts";
 
 /** How many operations an excerpt shows from the end of the longest order. */
 const ORDERED = { min: 4, max: 7 } as const;

@@ -1,13 +1,13 @@
 import { describe, expect, test } from "vitest";
-import { type AppendCall, appendModel } from "../models/append.js";
-import type { Model, Operation } from "../models/model.js";
-import { type RegisterCall, registerModel } from "../models/register.js";
-import { seededRandom } from "../random/seeded-random.js";
-import { confuse, generateHistory } from "../soundness/generated-history.js";
-import { type Reference, stateAfter } from "../soundness/reference.js";
-import { appendReference, registerReference } from "../soundness/references.js";
-import { explain } from "./explanation.js";
-import { checkLinearizability, type Verdict } from "./linearizability.js";
+import { type AppendCall, appendModel } from "../models/append.ts";
+import type { Model, Operation } from "../models/model.ts";
+import { type RegisterCall, registerModel } from "../models/register.ts";
+import { seededRandom } from "../random/seeded-random.ts";
+import { confuse, generateHistory } from "../soundness/generated-history.ts";
+import { type Reference, stateAfter } from "../soundness/reference.ts";
+import { appendReference, registerReference } from "../soundness/references.ts";
+import { explain } from "./explanation.ts";
+import { checkLinearizability, type Verdict } from "./linearizability.ts";
 
 function at<Call>(call: Call, invokedAt: number, completedAt?: number): Operation<Call> {
   return { id: invokedAt, call, invokedAt, completedAt };

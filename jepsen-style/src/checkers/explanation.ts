@@ -1,5 +1,5 @@
-import type { Model, Operation } from "../models/model.js";
-import type { Refutation, Verdict } from "./linearizability.js";
+import type { Model, Operation } from "../models/model.ts";
+import type { Refutation, Verdict } from "./linearizability.ts";
 
 /** Maximum number of operations shown from the end of the longest valid order. */
 const SHOWN_OPERATIONS_MAX = 6;

@@ -1,4 +1,4 @@
-import type { Model, Operation, Parts } from "../models/model.js";
+import type { Model, Operation, Parts } from "../models/model.ts";
 
 /** The parts of the object that the operations refer to. */
 export function partsIn<Call>({ parts }: Model<Call>, operations: readonly Operation<Call>[]): Set<string> {

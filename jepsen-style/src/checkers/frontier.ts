@@ -1,4 +1,4 @@
-import type { StateGroups } from "../models/model.js";
+import type { StateGroups } from "../models/model.ts";
 
 /** An order of operations as a linked list, last operation first. Orders share their beginnings. */
 export interface Trail {

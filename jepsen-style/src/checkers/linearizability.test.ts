@@ -1,11 +1,11 @@
 import { describe, expect, test } from "vitest";
-import { type AppendCall, appendModel } from "../models/append.js";
-import type { Operation } from "../models/model.js";
-import { type RegisterCall, registerModel } from "../models/register.js";
-import { seededRandom } from "../random/seeded-random.js";
-import { generateHistory } from "../soundness/generated-history.js";
-import { appendReference, registerReference } from "../soundness/references.js";
-import { checkLinearizability } from "./linearizability.js";
+import { type AppendCall, appendModel } from "../models/append.ts";
+import type { Operation } from "../models/model.ts";
+import { type RegisterCall, registerModel } from "../models/register.ts";
+import { seededRandom } from "../random/seeded-random.ts";
+import { generateHistory } from "../soundness/generated-history.ts";
+import { appendReference, registerReference } from "../soundness/references.ts";
+import { checkLinearizability } from "./linearizability.ts";
 
 /** Builds an operation from a call and its times. Without a completion time, its outcome is unknown. */
 function at<Call>(call: Call, invokedAt: number, completedAt?: number): Operation<Call> {

@@ -1,5 +1,5 @@
-import type { Model, Operation } from "../models/model.js";
-import { CombinedSearch } from "./combined-search.js";
+import type { Model, Operation } from "../models/model.ts";
+import { CombinedSearch } from "./combined-search.ts";
 
 /** Candidates to try per partition in the first round: few, but enough to refute an easy partition. */
 export const ROUND_STEPS_MIN = 1_024;

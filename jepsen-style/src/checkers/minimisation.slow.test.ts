@@ -1,15 +1,15 @@
 import { describe, expect, test } from "vitest";
-import type { Operation } from "../models/model.js";
-import { type RegisterCall, registerModel } from "../models/register.js";
-import { type SetCall, setModel } from "../models/set.js";
-import { seededRandom } from "../random/seeded-random.js";
-import { isLinearizableByDefinition } from "../soundness/definition.js";
-import { confuse, generateHistory } from "../soundness/generated-history.js";
-import type { Reference } from "../soundness/reference.js";
-import { appendReference, queueReference, registerReference, setReference } from "../soundness/references.js";
-import { checkLinearizability } from "./linearizability.js";
-import { minimise } from "./minimisation.js";
-import { stuckOrders } from "./stuck-orders.js";
+import type { Operation } from "../models/model.ts";
+import { type RegisterCall, registerModel } from "../models/register.ts";
+import { type SetCall, setModel } from "../models/set.ts";
+import { seededRandom } from "../random/seeded-random.ts";
+import { isLinearizableByDefinition } from "../soundness/definition.ts";
+import { confuse, generateHistory } from "../soundness/generated-history.ts";
+import type { Reference } from "../soundness/reference.ts";
+import { appendReference, queueReference, registerReference, setReference } from "../soundness/references.ts";
+import { checkLinearizability } from "./linearizability.ts";
+import { minimise } from "./minimisation.ts";
+import { stuckOrders } from "./stuck-orders.ts";
 
 const HISTORIES = 150;
 

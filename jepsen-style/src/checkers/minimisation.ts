@@ -1,6 +1,6 @@
-import type { Model, Operation } from "../models/model.js";
-import { partsIn, withFewParts, withSuspects } from "./few-parts.js";
-import { quickVerdict } from "./linearizability.js";
+import type { Model, Operation } from "../models/model.ts";
+import { partsIn, withFewParts, withSuspects } from "./few-parts.ts";
+import { quickVerdict } from "./linearizability.ts";
 
 /** How many completions before a violation are tried first as its proof. */
 const RECENT_COMPLETIONS = 100;

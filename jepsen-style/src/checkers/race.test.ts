@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
-import { seededRandom } from "../random/seeded-random.js";
-import { generateHistory } from "../soundness/generated-history.js";
-import { queueReference, setReference } from "../soundness/references.js";
-import { checkLinearizability } from "./linearizability.js";
+import { seededRandom } from "../random/seeded-random.ts";
+import { generateHistory } from "../soundness/generated-history.ts";
+import { queueReference, setReference } from "../soundness/references.ts";
+import { checkLinearizability } from "./linearizability.ts";
 
 const verdictOf = ({ model }, operations, partitionStepsMax) =>
   checkLinearizability(model, operations, { partitionStepsMax }).kind;

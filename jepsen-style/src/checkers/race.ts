@@ -1,7 +1,7 @@
-import type { Machine } from "../models/model.js";
-import type { Span } from "./event-list.js";
-import { Search } from "./search.js";
-import { Sweeps } from "./sweeps.js";
+import type { Machine } from "../models/model.ts";
+import type { Span } from "./event-list.ts";
+import { Search } from "./search.ts";
+import { Sweeps } from "./sweeps.ts";
 
 /** Work per operation that a depth-first search may do alone. It decides most histories with less. */
 const HEAD_START_WORK = 32;

@@ -1,4 +1,4 @@
-import type { Span } from "./event-list.js";
+import type { Span } from "./event-list.ts";
 
 /** An invocation or a completion. */
 export interface ScheduledEvent {

@@ -1,6 +1,6 @@
-import { ILLEGAL, type Machine } from "../models/model.js";
-import { type Configuration, ConfigurationCache, operationHash } from "./configuration-cache.js";
-import { EventList, type Span } from "./event-list.js";
+import { ILLEGAL, type Machine } from "../models/model.ts";
+import { type Configuration, ConfigurationCache, operationHash } from "./configuration-cache.ts";
+import { EventList, type Span } from "./event-list.ts";
 
 /** The status of a search; `open` means that it needs more steps. */
 export type SearchStatus = "open" | "linearizable" | "illegal";

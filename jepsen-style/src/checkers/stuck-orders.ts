@@ -1,5 +1,5 @@
-import { ILLEGAL, type Model, type Operation } from "../models/model.js";
-import { checkLinearizability } from "./linearizability.js";
+import { ILLEGAL, type Model, type Operation } from "../models/model.ts";
+import { checkLinearizability } from "./linearizability.ts";
 
 /** Maximum number of orders to try. A minimised history has few. */
 const ORDERS_TRIED_MAX = 20_000;

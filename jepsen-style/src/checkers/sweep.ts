@@ -1,8 +1,8 @@
-import { ILLEGAL, type Machine } from "../models/model.js";
-import { Frontier, type Precision, type Reached, type Trail, type Usage } from "./frontier.js";
-import type { Schedule } from "./schedule.js";
-import type { LongestPrefix } from "./search.js";
-import { UnknownOperations } from "./unknown-operations.js";
+import { ILLEGAL, type Machine } from "../models/model.ts";
+import { Frontier, type Precision, type Reached, type Trail, type Usage } from "./frontier.ts";
+import type { Schedule } from "./schedule.ts";
+import type { LongestPrefix } from "./search.ts";
+import { UnknownOperations } from "./unknown-operations.ts";
 
 /** The most concurrent operations that a sweep supports. A state and a bit for each must fit a double. */
 export const SLOTS_MAX = 28;

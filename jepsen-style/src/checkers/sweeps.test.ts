@@ -1,13 +1,13 @@
 import { expect, test } from "vitest";
-import type { Operation } from "../models/model.js";
-import { type RegisterCall, registerModel } from "../models/register.js";
-import { seededRandom } from "../random/seeded-random.js";
-import { generateHistory } from "../soundness/generated-history.js";
-import { registerReference } from "../soundness/references.js";
-import { checkLinearizability } from "./linearizability.js";
-import { scheduleOf } from "./schedule.js";
-import { Sweep } from "./sweep.js";
-import { Sweeps } from "./sweeps.js";
+import type { Operation } from "../models/model.ts";
+import { type RegisterCall, registerModel } from "../models/register.ts";
+import { seededRandom } from "../random/seeded-random.ts";
+import { generateHistory } from "../soundness/generated-history.ts";
+import { registerReference } from "../soundness/references.ts";
+import { checkLinearizability } from "./linearizability.ts";
+import { scheduleOf } from "./schedule.ts";
+import { Sweep } from "./sweep.ts";
+import { Sweeps } from "./sweeps.ts";
 
 const read = (value: string): RegisterCall => ({ f: "read", key: "0", value });
 const write = (value: string): RegisterCall => ({ f: "write", key: "0", value });

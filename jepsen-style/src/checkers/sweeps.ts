@@ -1,8 +1,8 @@
-import type { Machine } from "../models/model.js";
-import type { Span } from "./event-list.js";
-import { type Schedule, scheduleOf } from "./schedule.js";
-import type { LongestPrefix, SearchStatus } from "./search.js";
-import { SLOTS_MAX, Sweep } from "./sweep.js";
+import type { Machine } from "../models/model.ts";
+import type { Span } from "./event-list.ts";
+import { type Schedule, scheduleOf } from "./schedule.ts";
+import type { LongestPrefix, SearchStatus } from "./search.ts";
+import { SLOTS_MAX, Sweep } from "./sweep.ts";
 
 /**
  * The most memory for one sweep, in 32-bit words (64 MiB). A sweep that needs more is abandoned: the model

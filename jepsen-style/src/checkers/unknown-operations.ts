@@ -1,4 +1,4 @@
-import { ILLEGAL, type Machine } from "../models/model.js";
+import { ILLEGAL, type Machine } from "../models/model.ts";
 
 /** What the kinds of unknown operation do in one state. Both arrays are indexed by kind. */
 interface Effects {

@@ -1,9 +1,9 @@
 import { existsSync, statSync } from "node:fs";
 import { Worker } from "node:worker_threads";
-import type { WorkerMessage, WorkerTask } from "./check-worker.js";
-import { InputError, invalidArgument } from "./input-error.js";
-import { type CheckRequest, type Progress, textsOf } from "./reading.js";
-import type { CheckReport } from "./report.js";
+import type { WorkerMessage, WorkerTask } from "./check-worker.ts";
+import { InputError, invalidArgument } from "./input-error.ts";
+import { type CheckRequest, type Progress, textsOf } from "./reading.ts";
+import type { CheckReport } from "./report.ts";
 
 /** Memory that a check may take, in MiB: half for the history, half for the caches of its searches. */
 export const MEMORY_MIB = { min: 64, max: 65_536, standard: 2_048 } as const;
@@ -47,7 +47,7 @@ async function checkIfSmall(request: CheckRequest): Promise<CheckReport | undefi
   // Custom models always run in a worker thread, which can be terminated if the model hangs.
   if (request.model.name === "custom" || request.moreFiles?.length || !isSmall(request.file))
     return undefined;
-  const { checkTexts, isInputProblem } = await import("./history-check.js");
+  const { checkTexts, isInputProblem } = await import("./history-check.ts");
   try {
     const report = checkTexts(textsOf(request), request, { partitionStepsMax: SMALL_STEPS_MAX });
     return report.undecided?.length ? undefined : report;

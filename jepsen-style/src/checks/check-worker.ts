@@ -1,9 +1,9 @@
 import { getHeapStatistics } from "node:v8";
 import { parentPort, workerData } from "node:worker_threads";
-import { checkTexts, isInputProblem } from "./history-check.js";
-import { type CheckRequest, type Progress, textsOf } from "./reading.js";
-import type { CheckReport } from "./report.js";
-import { importModel } from "./user-module.js";
+import { checkTexts, isInputProblem } from "./history-check.ts";
+import { type CheckRequest, type Progress, textsOf } from "./reading.ts";
+import type { CheckReport } from "./report.ts";
+import { importModel } from "./user-module.ts";
 
 /** Interval between progress messages, in milliseconds. */
 const PROGRESS_INTERVAL_MS = 200;

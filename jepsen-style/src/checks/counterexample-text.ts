@@ -1,6 +1,6 @@
-import { describeOrigin } from "../history/origin.js";
-import type { Counterexample } from "./counterexample.js";
-import { count } from "./report.js";
+import { describeOrigin } from "../history/origin.ts";
+import type { Counterexample } from "./counterexample.ts";
+import { count } from "./report.ts";
 
 /** Maximum length of a call's description in a drawing. */
 const CALL_CHARACTERS_MAX = 50;

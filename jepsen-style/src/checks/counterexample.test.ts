@@ -7,7 +7,7 @@ import {
   type ModelName,
   type NondeterministicModel,
   report,
-} from "../index.js";
+} from "../index.ts";
 
 type Call = [f: string, input: unknown, output?: unknown];
 

@@ -1,10 +1,10 @@
-import { excerptOf } from "../checkers/excerpt.js";
-import { partsIn } from "../checkers/few-parts.js";
-import type { Refutation } from "../checkers/linearizability.js";
-import { minimise } from "../checkers/minimisation.js";
-import { type StuckOrder, stuckOrders } from "../checkers/stuck-orders.js";
-import type { Origin } from "../history/origin.js";
-import type { Model, Operation } from "../models/model.js";
+import { excerptOf } from "../checkers/excerpt.ts";
+import { partsIn } from "../checkers/few-parts.ts";
+import type { Refutation } from "../checkers/linearizability.ts";
+import { minimise } from "../checkers/minimisation.ts";
+import { type StuckOrder, stuckOrders } from "../checkers/stuck-orders.ts";
+import type { Origin } from "../history/origin.ts";
+import type { Model, Operation } from "../models/model.ts";
 
 /**
  * How long the search for a small counterexample may take, in milliseconds: after that the smallest one so

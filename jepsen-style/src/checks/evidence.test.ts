@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { type CustomModel, check, type HistoryEvent, type ModelChoice, type ModelName } from "../index.js";
-import { checkTexts } from "./history-check.js";
+import { type CustomModel, check, type HistoryEvent, type ModelChoice, type ModelName } from "../index.ts";
+import { checkTexts } from "./history-check.ts";
 
 /** Sequential calls, each with its function, its argument and the fields of its completion. */
 function calls(...all: [f: string, value: unknown, completion?: object][]): HistoryEvent[] {

@@ -1,6 +1,6 @@
-import type { History } from "../history/operations.js";
-import type { Changes, FunctionOutcomes, OutcomeTotals } from "../history/outcomes.js";
-import type { Model, Operation } from "../models/model.js";
+import type { History } from "../history/operations.ts";
+import type { Changes, FunctionOutcomes, OutcomeTotals } from "../history/outcomes.ts";
+import type { Model, Operation } from "../models/model.ts";
 
 /** The most functions that an explanation names as never successful. */
 const FUNCTIONS_SHOWN_MAX = 10;

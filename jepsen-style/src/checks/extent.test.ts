@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { check } from "../index.js";
+import { check } from "../index.ts";
 
 const calls = (...all) =>
   all.flatMap(([f, key, value, output]) => [

@@ -1,7 +1,7 @@
-import { type CheckOptions, partition, quickVerdict, type Refutation } from "../checkers/linearizability.js";
-import { ModelError } from "../models/custom.js";
-import type { Model, Operation } from "../models/model.js";
-import { count, type Extent } from "./report.js";
+import { type CheckOptions, partition, quickVerdict, type Refutation } from "../checkers/linearizability.ts";
+import { ModelError } from "../models/custom.ts";
+import type { Model, Operation } from "../models/model.ts";
+import { count, type Extent } from "./report.ts";
 
 /** The time for the other keys after a violation, in milliseconds: a second, and more for a long history. */
 const surveyMs = (operations: number): number => Math.min(10_000, 1_000 + operations / 50);

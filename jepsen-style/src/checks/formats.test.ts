@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { NOT_TEXT } from "#common/line-decoder";
-import { checkTexts } from "./history-check.js";
-import type { CheckSettings } from "./reading.js";
+import { checkTexts } from "./history-check.ts";
+import type { CheckSettings } from "./reading.ts";
 
 const register: CheckSettings = { model: { name: "register" } };
 const check = (text: string, settings = register) => checkTexts([{ lines: text.split("\n") }], settings);

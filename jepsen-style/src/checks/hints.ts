@@ -1,9 +1,9 @@
-import type { SearchProgress } from "../checkers/linearizability.js";
-import { scheduleOf } from "../checkers/schedule.js";
-import type { History } from "../history/operations.js";
-import type { Operation } from "../models/model.js";
-import type { Counterexample } from "./counterexample.js";
-import type { CheckSettings } from "./reading.js";
+import type { SearchProgress } from "../checkers/linearizability.ts";
+import { scheduleOf } from "../checkers/schedule.ts";
+import type { History } from "../history/operations.ts";
+import type { Operation } from "../models/model.ts";
+import type { Counterexample } from "./counterexample.ts";
+import type { CheckSettings } from "./reading.ts";
 
 const WITH_DEFAULT_INITIAL = ["register", "cas-register", "multi-register", "counter"];
 

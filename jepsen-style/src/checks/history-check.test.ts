@@ -2,11 +2,11 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { readRecord } from "../reports/run-record.js";
-import { checkTexts } from "./history-check.js";
-import type { ModelChoice } from "./model-choice.js";
-import { textsOf } from "./reading.js";
-import type { CheckReport } from "./report.js";
+import { readRecord } from "../reports/run-record.ts";
+import { checkTexts } from "./history-check.ts";
+import type { ModelChoice } from "./model-choice.ts";
+import { textsOf } from "./reading.ts";
+import type { CheckReport } from "./report.ts";
 
 let directory = "";
 beforeAll(() => {

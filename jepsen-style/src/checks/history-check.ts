@@ -1,27 +1,27 @@
-import { explain } from "../checkers/explanation.js";
+import { explain } from "../checkers/explanation.ts";
 import {
   type CheckOptions,
   checkLinearizability,
   type SearchProgress,
   type Verdict,
-} from "../checkers/linearizability.js";
-import type { HistoryText } from "../history/event-reader.js";
-import { HistoryError } from "../history/history-error.js";
-import { type History, HistoryReader } from "../history/operations.js";
-import { describeOrigin } from "../history/origin.js";
-import { ModelError } from "../models/custom.js";
-import type { NondeterministicModel } from "../models/custom-model.js";
-import type { Model, Operation } from "../models/model.js";
-import { counterexampleOf } from "./counterexample.js";
-import { drawCounterexample } from "./counterexample-text.js";
-import { observationsOf, outcomesOf } from "./evidence.js";
-import { describeExtent, extentOf } from "./extent.js";
-import { adviceFor, hintsFor } from "./hints.js";
-import { InputError } from "./input-error.js";
-import { signatureOf, withModel } from "./model-choice.js";
-import { type CheckSettings, type ReadingOptions, readInto } from "./reading.js";
-import { type CheckReport, type Findings, notesOf, withEvidence } from "./report.js";
-import { checkTransactions } from "./transaction-check.js";
+} from "../checkers/linearizability.ts";
+import type { HistoryText } from "../history/event-reader.ts";
+import { HistoryError } from "../history/history-error.ts";
+import { type History, HistoryReader } from "../history/operations.ts";
+import { describeOrigin } from "../history/origin.ts";
+import { ModelError } from "../models/custom.ts";
+import type { NondeterministicModel } from "../models/custom-model.ts";
+import type { Model, Operation } from "../models/model.ts";
+import { counterexampleOf } from "./counterexample.ts";
+import { drawCounterexample } from "./counterexample-text.ts";
+import { observationsOf, outcomesOf } from "./evidence.ts";
+import { describeExtent, extentOf } from "./extent.ts";
+import { adviceFor, hintsFor } from "./hints.ts";
+import { InputError } from "./input-error.ts";
+import { signatureOf, withModel } from "./model-choice.ts";
+import { type CheckSettings, type ReadingOptions, readInto } from "./reading.ts";
+import { type CheckReport, type Findings, notesOf, withEvidence } from "./report.ts";
+import { checkTransactions } from "./transaction-check.ts";
 
 /** Limits and callbacks for the check of a history. */
 export type HistoryCheckOptions = Omit<CheckOptions, "progress"> &

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import { NOT_TEXT } from "#common/line-decoder";
-import { readLines } from "./lines.js";
+import { readLines } from "./lines.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-lines-"));
 afterAll(() => rmSync(folder, { recursive: true }));

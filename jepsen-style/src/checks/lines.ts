@@ -2,7 +2,7 @@ import { isAscii } from "node:buffer";
 import { closeSync, openSync, readSync } from "node:fs";
 import { LineDecoder, LineError } from "#common/line-decoder";
 import { encodingOf } from "#common/text-encoding";
-import { HistoryError } from "../history/history-error.js";
+import { HistoryError } from "../history/history-error.ts";
 
 /** The read buffer size, in bytes. */
 const CHUNK_BYTES = 2 ** 16;

@@ -1,6 +1,6 @@
-import { decodeAppendCall } from "../history/append-history.js";
-import { canonical } from "../history/canonical.js";
-import { HistoryError } from "../history/history-error.js";
+import { decodeAppendCall } from "../history/append-history.ts";
+import { canonical } from "../history/canonical.ts";
+import { HistoryError } from "../history/history-error.ts";
 import {
   balancesOf,
   decodeBankCall,
@@ -11,28 +11,28 @@ import {
   decodeMutexCall,
   decodeQueueCall,
   decodeSemaphoreCall,
-} from "../history/object-history.js";
-import type { DecodeCall } from "../history/operations.js";
-import { decodeKnossosCall, decodeRegisterCall } from "../history/register-history.js";
-import type { Signature } from "../history/results.js";
-import { setDecoder } from "../history/set-history.js";
-import { appendModel } from "../models/append.js";
-import { bankModel } from "../models/bank.js";
-import { counterModel } from "../models/counter.js";
-import { customModel } from "../models/custom.js";
-import { isCustomModel, type NondeterministicModel } from "../models/custom-model.js";
-import { lockModel } from "../models/lock.js";
-import type { Model } from "../models/model.js";
-import { multiRegisterModelFrom } from "../models/multi-register.js";
-import { mutexModel } from "../models/mutex.js";
-import { permitsModel } from "../models/permits.js";
-import { queueModel } from "../models/queue.js";
-import { REGISTER_INITIAL, registerModelFrom } from "../models/register.js";
-import { semaphoreModel } from "../models/semaphore.js";
-import { setModel } from "../models/set.js";
-import type { Isolation } from "../transactions/isolation.js";
-import { InputError } from "./input-error.js";
-import { isModelName, MODELS, type ModelName } from "./model-names.js";
+} from "../history/object-history.ts";
+import type { DecodeCall } from "../history/operations.ts";
+import { decodeKnossosCall, decodeRegisterCall } from "../history/register-history.ts";
+import type { Signature } from "../history/results.ts";
+import { setDecoder } from "../history/set-history.ts";
+import { appendModel } from "../models/append.ts";
+import { bankModel } from "../models/bank.ts";
+import { counterModel } from "../models/counter.ts";
+import { customModel } from "../models/custom.ts";
+import { isCustomModel, type NondeterministicModel } from "../models/custom-model.ts";
+import { lockModel } from "../models/lock.ts";
+import type { Model } from "../models/model.ts";
+import { multiRegisterModelFrom } from "../models/multi-register.ts";
+import { mutexModel } from "../models/mutex.ts";
+import { permitsModel } from "../models/permits.ts";
+import { queueModel } from "../models/queue.ts";
+import { REGISTER_INITIAL, registerModelFrom } from "../models/register.ts";
+import { semaphoreModel } from "../models/semaphore.ts";
+import { setModel } from "../models/set.ts";
+import type { Isolation } from "../transactions/isolation.ts";
+import { InputError } from "./input-error.ts";
+import { isModelName, MODELS, type ModelName } from "./model-names.ts";
 
 /** The user's choice of model, with its options. */
 export interface ModelChoice {

@@ -1,10 +1,10 @@
-import type { SearchProgress } from "../checkers/linearizability.js";
-import type { DialectName } from "../history/dialect.js";
-import type { HistoryText } from "../history/event-reader.js";
-import type { HistoryReader } from "../history/operations.js";
-import { readLines } from "./lines.js";
-import type { ModelChoice } from "./model-choice.js";
-import type { Findings } from "./report.js";
+import type { SearchProgress } from "../checkers/linearizability.ts";
+import type { DialectName } from "../history/dialect.ts";
+import type { HistoryText } from "../history/event-reader.ts";
+import type { HistoryReader } from "../history/operations.ts";
+import { readLines } from "./lines.ts";
+import type { ModelChoice } from "./model-choice.ts";
+import type { Findings } from "./report.ts";
 
 /** What to check, as plain data. */
 export interface CheckRequest {

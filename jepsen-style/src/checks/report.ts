@@ -1,8 +1,8 @@
-import type { Notes } from "../history/notes.js";
-import type { Counterexample } from "./counterexample.js";
-import { describeOutcomes, lackOfEvidence, type Outcomes } from "./evidence.js";
-import type { ModelName } from "./model-names.js";
-import type { ReportedAnomaly } from "./transaction-report.js";
+import type { Notes } from "../history/notes.ts";
+import type { Counterexample } from "./counterexample.ts";
+import { describeOutcomes, lackOfEvidence, type Outcomes } from "./evidence.ts";
+import type { ModelName } from "./model-names.ts";
+import type { ReportedAnomaly } from "./transaction-report.ts";
 
 /** Why a history is illegal. */
 export interface IllegalPartition {

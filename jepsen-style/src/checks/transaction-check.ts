@@ -1,17 +1,17 @@
-import type { HistoryText } from "../history/event-reader.js";
-import { HistoryReader } from "../history/operations.js";
-import { ISOLATION_LEVELS, type Isolation, includes } from "../transactions/isolation.js";
-import { findAnomalies } from "../transactions/list-append.js";
-import { ListLogs } from "../transactions/list-log.js";
-import { findLostCommits, missingAppends } from "../transactions/lost-commits.js";
-import { isRead, type Transaction } from "../transactions/transaction.js";
-import { happened } from "../transactions/unread-appends.js";
-import { outcomesOf } from "./evidence.js";
-import { InputError, invalidArgument } from "./input-error.js";
-import { type ModelChoice, signatureOf } from "./model-choice.js";
-import { type CheckSettings, type ReadingOptions, readInto } from "./reading.js";
-import { count, type Findings, notesOf } from "./report.js";
-import { explainAnomalies, reportAnomalies } from "./transaction-report.js";
+import type { HistoryText } from "../history/event-reader.ts";
+import { HistoryReader } from "../history/operations.ts";
+import { ISOLATION_LEVELS, type Isolation, includes } from "../transactions/isolation.ts";
+import { findAnomalies } from "../transactions/list-append.ts";
+import { ListLogs } from "../transactions/list-log.ts";
+import { findLostCommits, missingAppends } from "../transactions/lost-commits.ts";
+import { isRead, type Transaction } from "../transactions/transaction.ts";
+import { happened } from "../transactions/unread-appends.ts";
+import { outcomesOf } from "./evidence.ts";
+import { InputError, invalidArgument } from "./input-error.ts";
+import { type ModelChoice, signatureOf } from "./model-choice.ts";
+import { type CheckSettings, type ReadingOptions, readInto } from "./reading.ts";
+import { count, type Findings, notesOf } from "./report.ts";
+import { explainAnomalies, reportAnomalies } from "./transaction-report.ts";
 
 /** What a history is called that satisfies a level. */
 const TITLES: Readonly<Record<Isolation, string>> = {

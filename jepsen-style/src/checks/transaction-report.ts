@@ -1,9 +1,9 @@
-import type { History } from "../history/operations.js";
-import { describeOrigin } from "../history/origin.js";
-import type { Operation } from "../models/model.js";
-import { type Anomaly, type Dependency, meaningOf } from "../transactions/anomaly.js";
-import { describeTransaction, type Transaction } from "../transactions/transaction.js";
-import type { ReportedOperation } from "./counterexample.js";
+import type { History } from "../history/operations.ts";
+import { describeOrigin } from "../history/origin.ts";
+import type { Operation } from "../models/model.ts";
+import { type Anomaly, type Dependency, meaningOf } from "../transactions/anomaly.ts";
+import { describeTransaction, type Transaction } from "../transactions/transaction.ts";
+import type { ReportedOperation } from "./counterexample.ts";
 
 /** An anomaly in a report. */
 export interface ReportedAnomaly {

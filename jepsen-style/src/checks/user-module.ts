@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { pathToFileURL } from "node:url";
-import { isCustomModel, type NondeterministicModel } from "../models/custom-model.js";
-import { InputError } from "./input-error.js";
+import { isCustomModel, type NondeterministicModel } from "../models/custom-model.ts";
+import { InputError } from "./input-error.ts";
 
 /** Whether an argument names a module instead of something built in. */
 export function isModulePath(name: string): boolean {

@@ -2,8 +2,8 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { registerWorkload } from "../workloads/register.js";
-import { ClientProcess } from "./client-process.js";
+import { registerWorkload } from "../workloads/register.ts";
+import { ClientProcess } from "./client-process.ts";
 
 test("a client process that exits unexpectedly is a failure of the suite, not of the cluster", async () => {
   const folder = await mkdtemp(join(tmpdir(), "quorate-clients-"));

@@ -1,11 +1,11 @@
 import { type ChildProcess, fork } from "node:child_process";
 import { once } from "node:events";
 import { fileURLToPath } from "node:url";
-import { Unavailable } from "@quorate/sdk";
 import { killOnExit } from "#common/launcher/kill-on-exit";
-import type { Workload } from "../workloads/workload.js";
-import type { Client, ClientOptions } from "./client.js";
-import type { ChildRequest, ChildResponse } from "./messages.js";
+import { Unavailable } from "#sdk";
+import type { Workload } from "../workloads/workload.ts";
+import type { Client, ClientOptions } from "./client.ts";
+import type { ChildRequest, ChildResponse } from "./messages.ts";
 
 const MAIN = fileURLToPath(new URL("./clients-main.js", import.meta.url));
 

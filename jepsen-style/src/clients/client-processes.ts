@@ -1,6 +1,6 @@
-import type { Workload } from "../workloads/workload.js";
-import type { Client, ClientOptions } from "./client.js";
-import { ClientProcess } from "./client-process.js";
+import type { Workload } from "../workloads/workload.ts";
+import type { Client, ClientOptions } from "./client.ts";
+import { ClientProcess } from "./client-process.ts";
 
 /** Maximum number of clients per process. They are killed and paused together. */
 const CLIENTS_MAX = 4;

@@ -1,10 +1,10 @@
-import { type ConnectOptions, connect } from "@quorate/sdk";
-import type { Api } from "../apis/api.js";
-import { EtcdSession } from "../apis/etcd-session.js";
-import { GrpcConnection } from "../apis/grpc-connection.js";
-import { Interruptions } from "../apis/interruptions.js";
-import { seededRandom } from "../random/seeded-random.js";
-import type { CallContext, Completion, Invoke, Workload } from "../workloads/workload.js";
+import { type ConnectOptions, connect } from "#sdk";
+import type { Api } from "../apis/api.ts";
+import { EtcdSession } from "../apis/etcd-session.ts";
+import { GrpcConnection } from "../apis/grpc-connection.ts";
+import { Interruptions } from "../apis/interruptions.ts";
+import { seededRandom } from "../random/seeded-random.ts";
+import type { CallContext, Completion, Invoke, Workload } from "../workloads/workload.ts";
 
 /** Performs the operations of a workload, one at a time. */
 export interface Client {

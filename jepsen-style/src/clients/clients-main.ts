@@ -1,8 +1,8 @@
-import { QuorateError } from "@quorate/sdk";
-import { importWorkload } from "../workloads/custom.js";
-import { WORKLOADS } from "../workloads/workloads.js";
-import { type Client, openLocalClient } from "./client.js";
-import type { ChildRequest, ChildResponse } from "./messages.js";
+import { QuorateError } from "#sdk";
+import { importWorkload } from "../workloads/custom.ts";
+import { WORKLOADS } from "../workloads/workloads.ts";
+import { type Client, openLocalClient } from "./client.ts";
+import type { ChildRequest, ChildResponse } from "./messages.ts";
 
 // A process that runs some clients, started and controlled by a ClientProcess.
 

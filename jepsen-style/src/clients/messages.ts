@@ -1,5 +1,5 @@
-import type { Completion, Invoke } from "../workloads/workload.js";
-import type { ClientOptions } from "./client.js";
+import type { Completion, Invoke } from "../workloads/workload.ts";
+import type { ClientOptions } from "./client.ts";
 
 /** A request to a client process: open a client, perform an operation, or close the client. */
 export type ChildRequest = { readonly client: number } & (

@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
-import { admit } from "./admission.js";
+import { admit } from "./admission.ts";
 
 test.each(["native", "etcd"])(
   "a run names a %s endpoint that closes connections, and waits for it",

@@ -1,12 +1,12 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { KV } from "@quorate/proto/etcd";
-import { connect, InvalidArgument, PermissionDenied, QuorateError, Unauthenticated } from "@quorate/sdk";
-import type { Api } from "../apis/api.js";
-import { EtcdError } from "../apis/call-error.js";
-import { GrpcConnection } from "../apis/grpc-connection.js";
-import { InputError } from "../checks/input-error.js";
-import type { Credentials } from "./security.js";
-import { probeTls } from "./tls-probe.js";
+import { KV } from "#proto/etcd";
+import { connect, InvalidArgument, PermissionDenied, QuorateError, Unauthenticated } from "#sdk";
+import type { Api } from "../apis/api.ts";
+import { EtcdError } from "../apis/call-error.ts";
+import { GrpcConnection } from "../apis/grpc-connection.ts";
+import { InputError } from "../checks/input-error.ts";
+import type { Credentials } from "./security.ts";
+import { probeTls } from "./tls-probe.ts";
 
 /** Timeout of a probe in milliseconds, allowing for a remote node. */
 export const PROBE_TIMEOUT_MS = 2_000;

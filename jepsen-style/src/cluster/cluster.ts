@@ -1,17 +1,17 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { connect } from "@quorate/sdk";
 import { listenFlags, type NodePorts } from "#common/launcher/node-ports";
-import type { Api } from "../apis/api.js";
-import type { Random } from "../random/seeded-random.js";
-import { Network, zoneOf } from "./network.js";
-import { drawPorts, endpointAt } from "./node-ports.js";
-import { Certificates, enableAuthentication } from "./security.js";
-import { ServerFactory } from "./server-factory.js";
-import type { ServerProcess } from "./server-process.js";
-import { type Newcomer, StartedCluster, type StartedParts } from "./started-cluster.js";
-import { UnsyncedWrites } from "./unsynced-writes.js";
-import { WallClocks } from "./wall-clocks.js";
+import { connect } from "#sdk";
+import type { Api } from "../apis/api.ts";
+import type { Random } from "../random/seeded-random.ts";
+import { Network, zoneOf } from "./network.ts";
+import { drawPorts, endpointAt } from "./node-ports.ts";
+import { Certificates, enableAuthentication } from "./security.ts";
+import { ServerFactory } from "./server-factory.ts";
+import type { ServerProcess } from "./server-process.ts";
+import { type Newcomer, StartedCluster, type StartedParts } from "./started-cluster.ts";
+import { UnsyncedWrites } from "./unsynced-writes.ts";
+import { WallClocks } from "./wall-clocks.ts";
 
 /** Options for starting a cluster. */
 export interface ClusterOptions {

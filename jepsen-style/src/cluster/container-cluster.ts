@@ -1,12 +1,12 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { connect } from "@quorate/sdk";
 import type { NodePorts } from "#common/launcher/node-ports";
-import type { Random } from "../random/seeded-random.js";
-import { ContainerFactory, type ContainerOptions } from "./container-factory.js";
-import { drawPorts, endpointAt } from "./node-ports.js";
-import type { ServerProcess } from "./server-process.js";
-import { type Newcomer, StartedCluster, type StartedParts } from "./started-cluster.js";
+import { connect } from "#sdk";
+import type { Random } from "../random/seeded-random.ts";
+import { ContainerFactory, type ContainerOptions } from "./container-factory.ts";
+import { drawPorts, endpointAt } from "./node-ports.ts";
+import type { ServerProcess } from "./server-process.ts";
+import { type Newcomer, StartedCluster, type StartedParts } from "./started-cluster.ts";
 
 /** Options for starting a cluster of containers. */
 export interface ContainerClusterOptions {

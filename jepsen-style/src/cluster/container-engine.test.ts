@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { ContainerEngine } from "./container-engine.js";
+import { ContainerEngine } from "./container-engine.ts";
 
 /** A fake engine whose commands run just long enough for a test to advance the clock. */
 const engine = new ContainerEngine("node --print 'done'");

@@ -1,7 +1,7 @@
 import { execFile, spawnSync } from "node:child_process";
 import { promisify } from "node:util";
-import { InputError } from "../checks/input-error.js";
-import { reasonOf } from "../checks/reason.js";
+import { InputError } from "../checks/input-error.ts";
+import { reasonOf } from "../checks/reason.ts";
 
 /** Container engines to try by default. Both support the commands used here. */
 const ENGINES = ["docker", "podman"];

@@ -2,10 +2,10 @@ import { randomBytes, randomInt } from "node:crypto";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import type { NodePorts } from "#common/launcher/node-ports";
-import { Container } from "./container.js";
-import type { ContainerEngine } from "./container-engine.js";
-import { KEPT_FLAGS } from "./server-factory.js";
-import { ServerProcess } from "./server-process.js";
+import { Container } from "./container.ts";
+import type { ContainerEngine } from "./container-engine.ts";
+import { KEPT_FLAGS } from "./server-factory.ts";
+import { ServerProcess } from "./server-process.ts";
 
 /** The label of everything that the suite creates, so that leftovers can be found if it is killed. */
 const LABEL = "quorate-jepsen";

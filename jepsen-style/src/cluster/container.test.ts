@@ -4,8 +4,8 @@ import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { Container } from "./container.js";
-import { ContainerEngine } from "./container-engine.js";
+import { Container } from "./container.ts";
+import { ContainerEngine } from "./container-engine.ts";
 
 /** A fake engine that logs its arguments. If a file `busy` exists, it removes the file and fails. */
 const ENGINE = `#!/bin/sh

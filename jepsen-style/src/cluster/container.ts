@@ -1,6 +1,6 @@
 import type { ChildProcess } from "node:child_process";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { ContainerEngine } from "./container-engine.js";
+import type { ContainerEngine } from "./container-engine.ts";
 
 /** How long to retry a command, in milliseconds. Commands fail while a container is starting. */
 const WAIT_TIMEOUT_MS = 20_000;

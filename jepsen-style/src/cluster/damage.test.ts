@@ -2,8 +2,8 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { seededRandom } from "../random/seeded-random.js";
-import { damageLog } from "./damage.js";
+import { seededRandom } from "../random/seeded-random.ts";
+import { damageLog } from "./damage.ts";
 
 const SEEDS = 40;
 

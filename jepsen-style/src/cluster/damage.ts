@@ -1,6 +1,6 @@
 import { closeSync, openSync, readdirSync, readSync, statSync, truncateSync, writeSync } from "node:fs";
 import { basename, join } from "node:path";
-import type { Random } from "../random/seeded-random.js";
+import type { Random } from "../random/seeded-random.ts";
 
 /** Damage to a file of a stopped server. */
 export interface Damage {

@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { connect, InvalidArgument, type NodeStatus, type Quorate } from "@quorate/sdk";
-import type { Api } from "../apis/api.js";
-import { InputError } from "../checks/input-error.js";
-import { ClientProcesses } from "../clients/client-processes.js";
-import { type Endpoints, PROBE_TIMEOUT_MS, problemsAt, READY_POLL_MS } from "./admission.js";
-import type { Credentials } from "./security.js";
-import type { Subject } from "./subject.js";
+import { connect, InvalidArgument, type NodeStatus, type Quorate } from "#sdk";
+import type { Api } from "../apis/api.ts";
+import { InputError } from "../checks/input-error.ts";
+import { ClientProcesses } from "../clients/client-processes.ts";
+import { type Endpoints, PROBE_TIMEOUT_MS, problemsAt, READY_POLL_MS } from "./admission.ts";
+import type { Credentials } from "./security.ts";
+import type { Subject } from "./subject.ts";
 
 /** An existing cluster. The suite only connects to it, and does not start or stop its nodes. */
 export class ExistingCluster implements Subject {

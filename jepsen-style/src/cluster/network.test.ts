@@ -1,8 +1,8 @@
 import { once } from "node:events";
 import { connect, createServer } from "node:net";
-import { TcpProxy } from "@quorate/testing/network";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { Network, zoneOf } from "./network.js";
+import { TcpProxy } from "#testing/network";
+import { Network, zoneOf } from "./network.ts";
 
 const NAMES = ["n1", "n2", "n3", "n4", "n5"];
 const ROUND_TRIP_MS = 100;

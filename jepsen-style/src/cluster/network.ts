@@ -1,5 +1,5 @@
-import { type Direction, type Disturbance, TcpProxy } from "@quorate/testing/network";
-import type { Api } from "../apis/api.js";
+import { type Direction, type Disturbance, TcpProxy } from "#testing/network";
+import type { Api } from "../apis/api.ts";
 
 /** A link between two nodes, in the direction of the messages. */
 export interface Link {

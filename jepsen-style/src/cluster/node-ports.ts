@@ -1,6 +1,6 @@
-import { freePorts } from "@quorate/testing/network";
 import { assignPorts, type NodePorts, PORTS_PER_NODE } from "#common/launcher/node-ports";
-import type { Random } from "../random/seeded-random.js";
+import { freePorts } from "#testing/network";
+import type { Random } from "../random/seeded-random.ts";
 
 /** Returns the local client endpoint for a node with these ports. */
 export function endpointAt({ client }: NodePorts): string {

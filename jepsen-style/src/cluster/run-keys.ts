@@ -1,11 +1,11 @@
 import { randomBytes } from "node:crypto";
-import { KV } from "@quorate/proto/etcd";
-import { connect, op, PermissionDenied } from "@quorate/sdk";
-import { rangeBelow } from "../apis/etcd-store.js";
-import { GrpcConnection } from "../apis/grpc-connection.js";
-import { OWN_PATH } from "../workloads/forbidden.js";
-import type { Endpoints } from "./admission.js";
-import type { Credentials } from "./security.js";
+import { KV } from "#proto/etcd";
+import { connect, op, PermissionDenied } from "#sdk";
+import { rangeBelow } from "../apis/etcd-store.ts";
+import { GrpcConnection } from "../apis/grpc-connection.ts";
+import { OWN_PATH } from "../workloads/forbidden.ts";
+import type { Endpoints } from "./admission.ts";
+import type { Credentials } from "./security.ts";
 
 /** Deletes in one transaction: the lowest limit that a node can have, and etcd's default. */
 const BATCH_KEYS = 128;

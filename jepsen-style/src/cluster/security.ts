@@ -3,9 +3,9 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
-import { type ConnectOptions, connect } from "@quorate/sdk";
-import { inheritedEnvironment } from "../processes/inherited-environment.js";
-import { FORBIDDEN, OWN_PATH } from "../workloads/forbidden.js";
+import { type ConnectOptions, connect } from "#sdk";
+import { inheritedEnvironment } from "../processes/inherited-environment.ts";
+import { FORBIDDEN, OWN_PATH } from "../workloads/forbidden.ts";
 
 /** How a client authenticates, and verifies the cluster. */
 export type Credentials = Pick<ConnectOptions, "tls" | "token">;

@@ -1,10 +1,10 @@
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { serverCommand } from "#common/launcher/server-command";
-import type { Certificates } from "./security.js";
-import { ServerProcess } from "./server-process.js";
-import { UnsyncedWrites } from "./unsynced-writes.js";
-import { WallClocks } from "./wall-clocks.js";
+import type { Certificates } from "./security.ts";
+import { ServerProcess } from "./server-process.ts";
+import { UnsyncedWrites } from "./unsynced-writes.ts";
+import { WallClocks } from "./wall-clocks.ts";
 
 /** Settings shared by all servers of a cluster. */
 export interface ServerFactoryOptions {

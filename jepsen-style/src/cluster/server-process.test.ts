@@ -2,8 +2,8 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "no
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { eventuallyPasses } from "../../../test/eventually.js";
-import { ServerProcess } from "./server-process.js";
+import { eventuallyPasses } from "../../../test/eventually.ts";
+import { ServerProcess } from "./server-process.ts";
 
 /** A fake server that refuses to run twice concurrently, and stops slowly. */
 const SLOW_TO_STOP = `

@@ -2,7 +2,7 @@ import type { ChildProcess } from "node:child_process";
 import { rmSync } from "node:fs";
 import { LaunchedProcess } from "#common/launcher/launched-process";
 import type { Command } from "#common/launcher/server-command";
-import { inheritedEnvironment } from "../processes/inherited-environment.js";
+import { inheritedEnvironment } from "../processes/inherited-environment.ts";
 
 /** How long a server may take to stop when asked, in milliseconds, before it is killed. */
 const STOP_TIMEOUT_MS = 5_000;

@@ -1,14 +1,14 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { type NodeStatus, type Quorate, QuorateError } from "@quorate/sdk";
 import type { NodePorts } from "#common/launcher/node-ports";
 import { probeReadiness } from "#common/launcher/readiness";
-import type { Api } from "../apis/api.js";
-import { ClientProcesses } from "../clients/client-processes.js";
-import type { Random } from "../random/seeded-random.js";
-import { drawPorts, endpointAt } from "./node-ports.js";
-import type { Credentials } from "./security.js";
-import type { ServerProcess } from "./server-process.js";
-import type { Subject } from "./subject.js";
+import { type NodeStatus, type Quorate, QuorateError } from "#sdk";
+import type { Api } from "../apis/api.ts";
+import { ClientProcesses } from "../clients/client-processes.ts";
+import type { Random } from "../random/seeded-random.ts";
+import { drawPorts, endpointAt } from "./node-ports.ts";
+import type { Credentials } from "./security.ts";
+import type { ServerProcess } from "./server-process.ts";
+import type { Subject } from "./subject.ts";
 
 /** Timeout of a status request in milliseconds. A healthy node needs only a few. */
 const STATUS_TIMEOUT_MS = 500;

@@ -1,7 +1,7 @@
-import type { NodeStatus } from "@quorate/sdk";
-import type { Api } from "../apis/api.js";
-import type { ClientProcesses } from "../clients/client-processes.js";
-import type { Credentials } from "./security.js";
+import type { NodeStatus } from "#sdk";
+import type { Api } from "../apis/api.ts";
+import type { ClientProcesses } from "../clients/client-processes.ts";
+import type { Credentials } from "./security.ts";
 
 /** The interface of the cluster under test, whether or not the suite started it. */
 export interface Subject {

@@ -1,9 +1,9 @@
 import { connect as connectHttp2 } from "node:http2";
 import { connect as connectTcp, isIP } from "node:net";
 import { type ConnectionOptions, connect as connectTls, TLSSocket } from "node:tls";
-import { expectedServer } from "@quorate/proto";
 import { hostOf, portOf } from "#common/address";
-import type { Credentials } from "./security.js";
+import { expectedServer } from "#proto";
+import type { Credentials } from "./security.ts";
 
 /** What a port makes of a client's TLS settings; `plaintext` if the client uses TLS and the port does not. */
 type Reception = "accepted" | "rejected" | "plaintext" | "unknown";

@@ -4,8 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { seededRandom } from "../random/seeded-random.js";
-import { UnsyncedWrites } from "./unsynced-writes.js";
+import { seededRandom } from "../random/seeded-random.ts";
+import { UnsyncedWrites } from "./unsynced-writes.ts";
 
 const RECORDER = fileURLToPath(new URL("../../dist/cluster/write-recorder.js", import.meta.url));
 const SECTOR_BYTES = 512;

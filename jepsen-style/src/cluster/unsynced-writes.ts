@@ -9,7 +9,7 @@ import {
   writeSync,
 } from "node:fs";
 import { join } from "node:path";
-import type { Random } from "../random/seeded-random.js";
+import type { Random } from "../random/seeded-random.ts";
 
 /** Variable that tells a server's recorder where to keep its journals. */
 export const JOURNAL_FOLDER = "UNSYNCED_WRITES_JOURNALS";

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { expect, test } from "vitest";
-import { WallClocks } from "./wall-clocks.js";
+import { WallClocks } from "./wall-clocks.ts";
 
 /** A program that periodically prints its wall-clock time and uptime. */
 const CLOCK = "setInterval(() => console.log(Date.now(), performance.now()), 50)";

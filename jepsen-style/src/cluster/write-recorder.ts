@@ -4,7 +4,7 @@
 import fs from "node:fs";
 import { syncBuiltinESMExports } from "node:module";
 import { basename, join } from "node:path";
-import { JOURNAL_FOLDER, type ReplacedBytes } from "./unsynced-writes.js";
+import { JOURNAL_FOLDER, type ReplacedBytes } from "./unsynced-writes.ts";
 
 const folder = process.env[JOURNAL_FOLDER] ?? "";
 const { openSync, closeSync, readSync, writeSync, fsyncSync, fdatasync, fdatasyncSync } = fs;

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import yargs from "yargs";
-import { checkCommand } from "./check.js";
-import { plainArguments } from "./check-options.js";
+import { checkCommand } from "./check.ts";
+import { plainArguments } from "./check-options.ts";
 
 it.each([
   "--model register a",

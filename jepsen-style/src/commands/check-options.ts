@@ -1,8 +1,8 @@
 import { parseArgs } from "node:util";
-import { MEMORY_MIB } from "../checks/check-file.js";
-import { DIALECT_NAMES } from "../history/dialect.js";
-import { ISOLATION_LEVELS } from "../transactions/isolation.js";
-import type { CheckArguments } from "./check-run.js";
+import { MEMORY_MIB } from "../checks/check-file.ts";
+import { DIALECT_NAMES } from "../history/dialect.ts";
+import { ISOLATION_LEVELS } from "../transactions/isolation.ts";
+import type { CheckArguments } from "./check-run.ts";
 
 /** The options of `check`, as yargs defines them. */
 export const CHECK_OPTIONS = {

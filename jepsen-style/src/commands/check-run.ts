@@ -11,18 +11,18 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { checkFile, MEMORY_MIB } from "../checks/check-file.js";
-import { InputError } from "../checks/input-error.js";
-import type { ModelChoice } from "../checks/model-choice.js";
-import { isModelName, MODELS } from "../checks/model-names.js";
-import { type CheckRequest, type Progress, textsOf } from "../checks/reading.js";
-import { reasonOf } from "../checks/reason.js";
-import type { CheckReport } from "../checks/report.js";
-import { isModulePath } from "../checks/user-module.js";
-import type { DialectName } from "../history/dialect.js";
-import type { Isolation } from "../transactions/isolation.js";
-import { EXIT_CODES } from "./exit-codes.js";
-import { ProgressLine } from "./progress-line.js";
+import { checkFile, MEMORY_MIB } from "../checks/check-file.ts";
+import { InputError } from "../checks/input-error.ts";
+import type { ModelChoice } from "../checks/model-choice.ts";
+import { isModelName, MODELS } from "../checks/model-names.ts";
+import { type CheckRequest, type Progress, textsOf } from "../checks/reading.ts";
+import { reasonOf } from "../checks/reason.ts";
+import type { CheckReport } from "../checks/report.ts";
+import { isModulePath } from "../checks/user-module.ts";
+import type { DialectName } from "../history/dialect.ts";
+import type { Isolation } from "../transactions/isolation.ts";
+import { EXIT_CODES } from "./exit-codes.ts";
+import { ProgressLine } from "./progress-line.ts";
 
 /** The argument for standard input. */
 export const STDIN = "-";
@@ -93,7 +93,7 @@ async function check(args: CheckArguments, progress: (progress: Progress) => voi
   const checkAndReport = async (file: string): Promise<CheckReport> => {
     const report = await checkFile({ ...request, file }, options);
     if (args.report !== undefined) {
-      const { renderCheck } = await import("../reports/page.js");
+      const { renderCheck } = await import("../reports/page.ts");
       writeFileSync(
         args.report,
         renderCheck([args.file, ...moreFiles].join(", "), textsOf({ file, moreFiles }), report, dialect),

@@ -1,7 +1,7 @@
 import type { CommandModule } from "yargs";
-import { MODELS } from "../checks/model-names.js";
-import { CHECK_OPTIONS } from "./check-options.js";
-import { type CheckArguments, runCheck, STDIN } from "./check-run.js";
+import { MODELS } from "../checks/model-names.ts";
+import { CHECK_OPTIONS } from "./check-options.ts";
+import { type CheckArguments, runCheck, STDIN } from "./check-run.ts";
 
 /** `quorate-jepsen check`: checks a history file and prints the verdict. */
 export const checkCommand: CommandModule<object, CheckArguments> = {

@@ -2,21 +2,21 @@ import { resolve } from "node:path";
 import type { CommandModule } from "yargs";
 import { shellWord } from "#common/shell-word";
 import { SYSTEM_CAS } from "#common/variables";
-import type { Api } from "../apis/api.js";
-import { InputError } from "../checks/input-error.js";
-import { reasonOf } from "../checks/reason.js";
-import { admit, type Endpoints } from "../cluster/admission.js";
-import { isRunId, type RunKeys, removeKeys } from "../cluster/run-keys.js";
-import { START_TIMEOUT_MS } from "../runs/bounds.js";
-import { OWN_PATH } from "../workloads/forbidden.js";
+import type { Api } from "../apis/api.ts";
+import { InputError } from "../checks/input-error.ts";
+import { reasonOf } from "../checks/reason.ts";
+import { admit, type Endpoints } from "../cluster/admission.ts";
+import { isRunId, type RunKeys, removeKeys } from "../cluster/run-keys.ts";
+import { START_TIMEOUT_MS } from "../runs/bounds.ts";
+import { OWN_PATH } from "../workloads/forbidden.ts";
 import {
   type CredentialArguments,
   credentialsOf,
   TLS_FLAGS,
   withCredentialOptions,
-} from "./credential-arguments.js";
-import { endpointsOf } from "./endpoint-arguments.js";
-import { EXIT_CODES } from "./exit-codes.js";
+} from "./credential-arguments.ts";
+import { endpointsOf } from "./endpoint-arguments.ts";
+import { EXIT_CODES } from "./exit-codes.ts";
 
 interface CleanArguments extends CredentialArguments {
   readonly id: string;

@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import yargs from "yargs";
 import { hideBin } from "yargs/helpers";
-import { InputError } from "../checks/input-error.js";
-import { checkCommand } from "./check.js";
-import { EXIT_CODES } from "./exit-codes.js";
+import { InputError } from "../checks/input-error.ts";
+import { checkCommand } from "./check.ts";
+import { EXIT_CODES } from "./exit-codes.ts";
 
 // Read the version explicitly: yargs would use the package.json of the project that installed this package.
 const { version }: { version: string } = JSON.parse(
@@ -19,10 +19,10 @@ const parser = yargs(argv)
 // The other commands load the SDK and gRPC, which takes longer than most checks, so `check` skips them.
 if (argv[0] !== "check") {
   parser
-    .command((await import("./run.js")).runCommand)
-    .command((await import("./clean.js")).cleanCommand)
-    .command((await import("./matrix.js")).matrixCommand)
-    .command((await import("./soundness.js")).soundnessCommand);
+    .command((await import("./run.ts")).runCommand)
+    .command((await import("./clean.ts")).cleanCommand)
+    .command((await import("./matrix.ts")).matrixCommand)
+    .command((await import("./soundness.ts")).soundnessCommand);
 }
 await parser
   .demandCommand(1, "expected a command: check, run, clean, matrix or soundness")

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { credentialsOf } from "./credential-arguments.js";
+import { credentialsOf } from "./credential-arguments.ts";
 
 const read = (flags = {}, env = {}) => credentialsOf(flags, env);
 

@@ -4,10 +4,10 @@ import type { Argv } from "yargs";
 import { requiresTls } from "#common/endpoint-list";
 import { type PemKind, pemOf } from "#common/pem";
 import { type Environment, isToken, SYSTEM_CAS, tokenInFile, variableOf } from "#common/variables";
-import { InputError } from "../checks/input-error.js";
-import { reasonOf } from "../checks/reason.js";
-import type { Access } from "../cluster/admission.js";
-import type { Credentials } from "../cluster/security.js";
+import { InputError } from "../checks/input-error.ts";
+import { reasonOf } from "../checks/reason.ts";
+import type { Access } from "../cluster/admission.ts";
+import type { Credentials } from "../cluster/security.ts";
 
 /** The flags that turn TLS on. */
 export const TLS_FLAGS = ["tls-ca", "tls-cert", "tls-key", "tls-server-name"] as const;

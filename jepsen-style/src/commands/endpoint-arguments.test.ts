@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { endpointsOf } from "./endpoint-arguments.js";
+import { endpointsOf } from "./endpoint-arguments.ts";
 
 test("--endpoints are those of the chosen API, and a mixed run needs both", () => {
   expect(endpointsOf("mixed", undefined, undefined)).toBeUndefined();

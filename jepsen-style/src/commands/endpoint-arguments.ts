@@ -1,7 +1,7 @@
 import { CLIENT_PORT, parseEndpointLists } from "#common/endpoint-list";
-import type { ApiChoice } from "../apis/api.js";
-import { InputError } from "../checks/input-error.js";
-import type { Endpoints } from "../cluster/admission.js";
+import type { ApiChoice } from "../apis/api.ts";
+import { InputError } from "../checks/input-error.ts";
+import type { Endpoints } from "../cluster/admission.ts";
 
 const ETCD_PORT = 2379;
 

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { directoryOf } from "./execution.js";
+import { directoryOf } from "./execution.ts";
 
 test("a run refuses to start in the directory of an earlier run", () => {
   const out = mkdtempSync(join(tmpdir(), "quorate-out-"));

@@ -1,10 +1,10 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { InputError } from "../checks/input-error.js";
-import { reasonOf } from "../checks/reason.js";
-import type { RunResults } from "../runs/results.js";
-import { type RunOptions, run } from "../runs/run.js";
-import { EXIT_CODES } from "./exit-codes.js";
+import { InputError } from "../checks/input-error.ts";
+import { reasonOf } from "../checks/reason.ts";
+import type { RunResults } from "../runs/results.ts";
+import { type RunOptions, run } from "../runs/run.ts";
+import { EXIT_CODES } from "./exit-codes.ts";
 
 /** Exit code after an interrupt, as in shells for SIGINT. */
 const EXIT_INTERRUPTED = 130;

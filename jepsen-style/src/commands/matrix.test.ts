@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { NEMESES } from "../nemeses/nemeses.js";
-import { WORKLOADS } from "../workloads/workloads.js";
-import { coveringPairs } from "./matrix.js";
+import { NEMESES } from "../nemeses/nemeses.ts";
+import { WORKLOADS } from "../workloads/workloads.ts";
+import { coveringPairs } from "./matrix.ts";
 
 test("the covering pairs include every workload and nemesis, vary by seed, and work without nemeses", () => {
   for (const nemeses of [NEMESES, NEMESES.slice(0, 3)]) {

@@ -1,11 +1,11 @@
 import { join } from "node:path";
 import type { CommandModule } from "yargs";
-import { NEMESES } from "../nemeses/nemeses.js";
-import type { Nemesis } from "../nemeses/nemesis.js";
-import type { RunResults } from "../runs/results.js";
-import type { Workload } from "../workloads/workload.js";
-import { WORKLOADS } from "../workloads/workloads.js";
-import { directoryOf, drawSeed, execute } from "./execution.js";
+import { NEMESES } from "../nemeses/nemeses.ts";
+import type { Nemesis } from "../nemeses/nemesis.ts";
+import type { RunResults } from "../runs/results.ts";
+import type { Workload } from "../workloads/workload.ts";
+import { WORKLOADS } from "../workloads/workloads.ts";
+import { directoryOf, drawSeed, execute } from "./execution.ts";
 import {
   clientsOf,
   type FaultTarget,
@@ -16,7 +16,7 @@ import {
   parseNemeses,
   parseWorkloads,
   withLoadOptions,
-} from "./run-arguments.js";
+} from "./run-arguments.ts";
 
 interface MatrixArguments extends LoadArguments {
   readonly workload: string;

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { type FaultTarget, ownClusterOf, parseNemeses, parseWorkloads } from "./run-arguments.js";
+import { type FaultTarget, ownClusterOf, parseNemeses, parseWorkloads } from "./run-arguments.ts";
 
 const own = { startsServers: true, secure: false };
 

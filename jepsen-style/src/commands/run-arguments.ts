@@ -1,15 +1,15 @@
 import type { Argv } from "yargs";
-import type { ApiChoice } from "../apis/api.js";
-import { InputError } from "../checks/input-error.js";
-import { isModulePath } from "../checks/user-module.js";
-import { ContainerEngine, wordsOf } from "../cluster/container-engine.js";
-import { CONTAINER_NEMESES, NEMESES } from "../nemeses/nemeses.js";
-import type { Nemesis } from "../nemeses/nemesis.js";
-import { RUN_BOUNDS } from "../runs/bounds.js";
-import type { OwnCluster } from "../runs/run.js";
-import { importWorkload } from "../workloads/custom.js";
-import type { Workload } from "../workloads/workload.js";
-import { WORKLOADS } from "../workloads/workloads.js";
+import type { ApiChoice } from "../apis/api.ts";
+import { InputError } from "../checks/input-error.ts";
+import { isModulePath } from "../checks/user-module.ts";
+import { ContainerEngine, wordsOf } from "../cluster/container-engine.ts";
+import { CONTAINER_NEMESES, NEMESES } from "../nemeses/nemeses.ts";
+import type { Nemesis } from "../nemeses/nemesis.ts";
+import { RUN_BOUNDS } from "../runs/bounds.ts";
+import type { OwnCluster } from "../runs/run.ts";
+import { importWorkload } from "../workloads/custom.ts";
+import type { Workload } from "../workloads/workload.ts";
+import { WORKLOADS } from "../workloads/workloads.ts";
 
 /** The flags for the load on a cluster, shared by `run` and `matrix`. */
 export interface LoadArguments {

@@ -1,28 +1,28 @@
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import type { CommandModule } from "yargs";
-import { API_CHOICES, type ApiChoice } from "../apis/api.js";
-import { InputError } from "../checks/input-error.js";
-import type { Endpoints } from "../cluster/admission.js";
-import { drawRunId } from "../cluster/run-keys.js";
-import { NEMESES } from "../nemeses/nemeses.js";
-import { describeTested } from "../runs/coverage.js";
-import { hadFaults, type RunResults } from "../runs/results.js";
-import type { RunOptions } from "../runs/run.js";
-import type { RunningCluster } from "../runs/visit.js";
-import { describeWaits } from "../runs/wait-meter.js";
-import { OWN_PATH } from "../workloads/forbidden.js";
-import type { Workload } from "../workloads/workload.js";
-import { WORKLOADS } from "../workloads/workloads.js";
-import { cleanAdviceOf } from "./clean.js";
+import { API_CHOICES, type ApiChoice } from "../apis/api.ts";
+import { InputError } from "../checks/input-error.ts";
+import type { Endpoints } from "../cluster/admission.ts";
+import { drawRunId } from "../cluster/run-keys.ts";
+import { NEMESES } from "../nemeses/nemeses.ts";
+import { describeTested } from "../runs/coverage.ts";
+import { hadFaults, type RunResults } from "../runs/results.ts";
+import type { RunOptions } from "../runs/run.ts";
+import type { RunningCluster } from "../runs/visit.ts";
+import { describeWaits } from "../runs/wait-meter.ts";
+import { OWN_PATH } from "../workloads/forbidden.ts";
+import type { Workload } from "../workloads/workload.ts";
+import { WORKLOADS } from "../workloads/workloads.ts";
+import { cleanAdviceOf } from "./clean.ts";
 import {
   type CredentialArguments,
   credentialsOf,
   TLS_FLAGS,
   withCredentialOptions,
-} from "./credential-arguments.js";
-import { endpointsOf } from "./endpoint-arguments.js";
-import { directoryOf, drawSeed, execute } from "./execution.js";
+} from "./credential-arguments.ts";
+import { endpointsOf } from "./endpoint-arguments.ts";
+import { directoryOf, drawSeed, execute } from "./execution.ts";
 import {
   clientsOf,
   importWorkloads,
@@ -33,7 +33,7 @@ import {
   parseNemeses,
   parseWorkloads,
   withLoadOptions,
-} from "./run-arguments.js";
+} from "./run-arguments.ts";
 
 interface RunArguments extends LoadArguments, CredentialArguments {
   readonly workload: string | undefined;

@@ -1,9 +1,9 @@
 import type { CommandModule } from "yargs";
-import { InputError } from "../checks/input-error.js";
-import { type Comparison, type Soundness, soundnessOf } from "../soundness/comparison.js";
-import { COMPARISONS } from "../soundness/references.js";
-import { EXIT_CODES } from "./exit-codes.js";
-import { ProgressLine } from "./progress-line.js";
+import { InputError } from "../checks/input-error.ts";
+import { type Comparison, type Soundness, soundnessOf } from "../soundness/comparison.ts";
+import { COMPARISONS } from "../soundness/references.ts";
+import { EXIT_CODES } from "./exit-codes.ts";
+import { ProgressLine } from "./progress-line.ts";
 
 /** Histories to compare between two progress updates. */
 const HISTORIES_PER_STEP = 1_000;

@@ -1,9 +1,9 @@
-import type { AppendCall } from "../models/append.js";
-import { canonical } from "./canonical.js";
-import { HistoryError } from "./history-error.js";
-import type { Invocation } from "./invocation.js";
-import type { CallOutcome } from "./operations.js";
-import { argumentOf, partitionOf, unknownFunction } from "./values.js";
+import type { AppendCall } from "../models/append.ts";
+import { canonical } from "./canonical.ts";
+import { HistoryError } from "./history-error.ts";
+import type { Invocation } from "./invocation.ts";
+import type { CallOutcome } from "./operations.ts";
+import { argumentOf, partitionOf, unknownFunction } from "./values.ts";
 
 /** Decodes `get`, `put` and `append`. Values are strings. */
 export function decodeAppendCall(invocation: Invocation, outcome: CallOutcome): AppendCall {

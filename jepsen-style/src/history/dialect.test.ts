@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
-import { checkLinearizability } from "../checkers/linearizability.js";
-import { registerModel } from "../models/register.js";
-import { dialectOf } from "./dialect.js";
-import { type ReadOptions, readHistory } from "./operations.js";
-import { decodeRegisterCall } from "./register-history.js";
+import { checkLinearizability } from "../checkers/linearizability.ts";
+import { registerModel } from "../models/register.ts";
+import { dialectOf } from "./dialect.ts";
+import { type ReadOptions, readHistory } from "./operations.ts";
+import { decodeRegisterCall } from "./register-history.ts";
 
 const read = (text: string, options?: ReadOptions) => readHistory(text, decodeRegisterCall, options);
 const verdict = (text: string, options?: ReadOptions) =>

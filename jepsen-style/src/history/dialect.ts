@@ -1,4 +1,4 @@
-import { HistoryError, requireText } from "./history-error.js";
+import { HistoryError, requireText } from "./history-error.ts";
 
 /** The supported formats of a history. */
 export const DIALECT_NAMES = ["jsonl", "json", "edn", "log"] as const;

@@ -1,4 +1,4 @@
-import { HistoryError } from "./history-error.js";
+import { HistoryError } from "./history-error.ts";
 
 /** Maximum length of one EDN map, in characters. No real history has a longer one. */
 const FORM_CHARACTERS_MAX = 64 * 2 ** 20;

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { parseEdn } from "./edn.js";
+import { parseEdn } from "./edn.ts";
 
 describe("EDN parses to its JSON equivalent", () => {
   test.each<[string, unknown]>([

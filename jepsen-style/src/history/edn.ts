@@ -1,4 +1,4 @@
-import { textOf } from "./canonical.js";
+import { textOf } from "./canonical.ts";
 
 /** An EDN syntax error, with its position and what was expected. */
 export class EdnError extends Error {

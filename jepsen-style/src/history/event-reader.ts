@@ -1,4 +1,4 @@
-import { type DialectName, dialectOf } from "./dialect.js";
+import { type DialectName, dialectOf } from "./dialect.ts";
 import {
   beginsRecording,
   eventOf,
@@ -6,13 +6,13 @@ import {
   isEventField,
   type LocatedEvent,
   type ParsedEvent,
-} from "./event.js";
-import { type Dialect, forms, jsonLines, nameOf, type OnFields } from "./formats.js";
-import { HistoryError, requireText } from "./history-error.js";
-import { JepsenLog } from "./jepsen-log.js";
-import { Notes } from "./notes.js";
-import { clockOf, NS_PER_MS, Recordings, startMsOf } from "./recordings.js";
-import { isRecord, TimedRecords } from "./timed-records.js";
+} from "./event.ts";
+import { type Dialect, forms, jsonLines, nameOf, type OnFields } from "./formats.ts";
+import { HistoryError, requireText } from "./history-error.ts";
+import { JepsenLog } from "./jepsen-log.ts";
+import { Notes } from "./notes.ts";
+import { clockOf, NS_PER_MS, Recordings, startMsOf } from "./recordings.ts";
+import { isRecord, TimedRecords } from "./timed-records.ts";
 
 /** The text of one file of a history. */
 export interface HistoryText {

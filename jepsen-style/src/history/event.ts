@@ -1,5 +1,5 @@
-import { canonical } from "./canonical.js";
-import { HistoryError } from "./history-error.js";
+import { canonical } from "./canonical.ts";
+import { HistoryError } from "./history-error.ts";
 
 /**
  * What an event reports: an operation was invoked, happened, did not happen, or ended with an unknown

@@ -1,7 +1,7 @@
-import { EdnError, parseEdn } from "./edn.js";
-import { EdnForms } from "./edn-forms.js";
-import { type Fields, isMap } from "./event.js";
-import { HistoryError } from "./history-error.js";
+import { EdnError, parseEdn } from "./edn.ts";
+import { EdnForms } from "./edn-forms.ts";
+import { type Fields, isMap } from "./event.ts";
+import { HistoryError } from "./history-error.ts";
 
 /** Reads a history line by line. */
 export interface Dialect {

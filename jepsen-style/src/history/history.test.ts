@@ -1,10 +1,10 @@
 import { describe, expect, test } from "vitest";
-import { checkLinearizability } from "../checkers/linearizability.js";
-import { appendModel } from "../models/append.js";
-import { registerModel } from "../models/register.js";
-import { decodeAppendCall } from "./append-history.js";
-import { readHistory } from "./operations.js";
-import { decodeRegisterCall } from "./register-history.js";
+import { checkLinearizability } from "../checkers/linearizability.ts";
+import { appendModel } from "../models/append.ts";
+import { registerModel } from "../models/register.ts";
+import { decodeAppendCall } from "./append-history.ts";
+import { readHistory } from "./operations.ts";
+import { decodeRegisterCall } from "./register-history.ts";
 
 const lines = (...events: object[]) => events.map((event) => JSON.stringify(event)).join("\n");
 const registerVerdict = (...events: object[]) =>

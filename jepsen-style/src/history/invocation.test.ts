@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { eventOf } from "./event.js";
-import { OpenInvocations } from "./invocation.js";
+import { eventOf } from "./event.ts";
+import { OpenInvocations } from "./invocation.ts";
 
 test.each([
   [null, 1],

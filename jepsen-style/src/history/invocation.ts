@@ -1,6 +1,6 @@
-import { canonical } from "./canonical.js";
-import type { LocatedEvent, ParsedEvent } from "./event.js";
-import { HistoryError } from "./history-error.js";
+import { canonical } from "./canonical.ts";
+import type { LocatedEvent, ParsedEvent } from "./event.ts";
+import { HistoryError } from "./history-error.ts";
 
 /** An operation in a file: its invocation and its completion. */
 export interface Invocation {

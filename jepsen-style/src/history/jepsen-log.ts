@@ -1,6 +1,6 @@
-import { parseFirstEdn } from "./edn.js";
-import { atLine, type Dialect, INDEPENDENT, type OnFields } from "./formats.js";
-import { HistoryError, requireText } from "./history-error.js";
+import { parseFirstEdn } from "./edn.ts";
+import { atLine, type Dialect, INDEPENDENT, type OnFields } from "./formats.ts";
+import { HistoryError, requireText } from "./history-error.ts";
 
 /** What precedes an event in jepsen.log, as in `INFO jepsen.util - `. history.txt has only the events. */
 const LOGGER = /\bjepsen\.(?:util|print)(?::| -)?\s+/;

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { hostname } from "node:os";
 // This binding is not replaced by the fake timers of a test.
 import { hrtime } from "node:process";
-import type { RecordingClock } from "./recordings.js";
+import type { RecordingClock } from "./recordings.ts";
 
 /** Measures time on the monotonic clock that all processes of a machine share. */
 export class MachineClock {

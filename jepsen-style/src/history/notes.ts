@@ -1,4 +1,4 @@
-import type { Fields } from "./event.js";
+import type { Fields } from "./event.ts";
 
 const MEANINGS = {
   otherLine: "log lines that are not events, and were skipped",

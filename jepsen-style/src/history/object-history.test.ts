@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
-import { checkLinearizability } from "../checkers/linearizability.js";
-import { type ObjectModelName, withModel } from "../checks/model-choice.js";
-import { readHistory } from "./operations.js";
+import { checkLinearizability } from "../checkers/linearizability.ts";
+import { type ObjectModelName, withModel } from "../checks/model-choice.ts";
+import { readHistory } from "./operations.ts";
 
 /**
  * Checks a sequential history. Each operation is given as its function, argument, return value and optional

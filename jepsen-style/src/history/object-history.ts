@@ -1,18 +1,18 @@
-import type { Balances, BankCall } from "../models/bank.js";
-import type { CounterCall } from "../models/counter.js";
-import type { CustomCall } from "../models/custom.js";
-import type { LockCall } from "../models/lock.js";
-import type { Access, MultiRegisterCall } from "../models/multi-register.js";
-import type { MutexCall } from "../models/mutex.js";
-import { jsonOf } from "../models/outputs.js";
-import type { QueueCall } from "../models/queue.js";
-import type { SemaphoreCall } from "../models/semaphore.js";
-import { canonical } from "./canonical.js";
-import { isMap } from "./event.js";
-import { HistoryError } from "./history-error.js";
-import type { Invocation } from "./invocation.js";
-import type { Notes } from "./notes.js";
-import type { CallOutcome } from "./operations.js";
+import type { Balances, BankCall } from "../models/bank.ts";
+import type { CounterCall } from "../models/counter.ts";
+import type { CustomCall } from "../models/custom.ts";
+import type { LockCall } from "../models/lock.ts";
+import type { Access, MultiRegisterCall } from "../models/multi-register.ts";
+import type { MutexCall } from "../models/mutex.ts";
+import { jsonOf } from "../models/outputs.ts";
+import type { QueueCall } from "../models/queue.ts";
+import type { SemaphoreCall } from "../models/semaphore.ts";
+import { canonical } from "./canonical.ts";
+import { isMap } from "./event.ts";
+import { HistoryError } from "./history-error.ts";
+import type { Invocation } from "./invocation.ts";
+import type { Notes } from "./notes.ts";
+import type { CallOutcome } from "./operations.ts";
 import {
   argumentOf,
   list,
@@ -23,7 +23,7 @@ import {
   succeededOf,
   unknownFunction,
   wholeNumber,
-} from "./values.js";
+} from "./values.ts";
 
 /** Decodes any function. The output is the completion's `result`, if it has one, or else its value. */
 export function decodeCustomCall(invocation: Invocation, outcome: CallOutcome): CustomCall {

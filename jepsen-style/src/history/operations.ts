@@ -1,14 +1,14 @@
-import type { Operation } from "../models/model.js";
-import { canonical, InexactNumber } from "./canonical.js";
-import type { DialectName } from "./dialect.js";
-import type { LocatedEvent } from "./event.js";
-import { EventReader } from "./event-reader.js";
-import { HistoryError } from "./history-error.js";
-import { type Invocation, OpenInvocations } from "./invocation.js";
-import type { Notes } from "./notes.js";
-import { type Origin, Origins } from "./origin.js";
-import { type Changes, type FunctionOutcomes, OutcomeCounter } from "./outcomes.js";
-import { type Ending, Results, type Signature } from "./results.js";
+import type { Operation } from "../models/model.ts";
+import { canonical, InexactNumber } from "./canonical.ts";
+import type { DialectName } from "./dialect.ts";
+import type { LocatedEvent } from "./event.ts";
+import { EventReader } from "./event-reader.ts";
+import { HistoryError } from "./history-error.ts";
+import { type Invocation, OpenInvocations } from "./invocation.ts";
+import type { Notes } from "./notes.ts";
+import { type Origin, Origins } from "./origin.ts";
+import { type Changes, type FunctionOutcomes, OutcomeCounter } from "./outcomes.ts";
+import { type Ending, Results, type Signature } from "./results.ts";
 
 /** The outcome of an operation whose call is to be decoded. */
 export type CallOutcome = "ok" | "unknown";

@@ -1,6 +1,6 @@
-import { textOf } from "./canonical.js";
-import type { Fields } from "./event.js";
-import type { Invocation } from "./invocation.js";
+import { textOf } from "./canonical.ts";
+import type { Fields } from "./event.ts";
+import type { Invocation } from "./invocation.ts";
 
 /** The longest detail that is kept, in characters of JSON. The details of all operations stay in memory. */
 const DETAIL_CHARACTERS_MAX = 200;

@@ -1,6 +1,6 @@
-import { textOf } from "./canonical.js";
-import type { Invocation } from "./invocation.js";
-import type { Ending } from "./results.js";
+import { textOf } from "./canonical.ts";
+import type { Invocation } from "./invocation.ts";
+import type { Ending } from "./results.ts";
 
 /** The longest error that a report quotes, in characters. */
 const ERROR_CHARACTERS_MAX = 200;

@@ -1,6 +1,6 @@
-import { eventTime, type Fields, type ParsedEvent } from "./event.js";
-import { HistoryError } from "./history-error.js";
-import { invocationsFirst, type TimedEvent } from "./timed-records.js";
+import { eventTime, type Fields, type ParsedEvent } from "./event.ts";
+import { HistoryError } from "./history-error.ts";
+import { invocationsFirst, type TimedEvent } from "./timed-records.ts";
 
 /** The field `clock` of a recorder's first event. The times of its events count from `startNs`. */
 export interface RecordingClock {

@@ -1,9 +1,9 @@
-import type { RegisterCall } from "../models/register.js";
-import { canonical } from "./canonical.js";
-import { HistoryError } from "./history-error.js";
-import type { Invocation } from "./invocation.js";
-import type { CallOutcome, DecodeCall } from "./operations.js";
-import { argumentOf, partitionOf, succeededOf, unknownFunction } from "./values.js";
+import type { RegisterCall } from "../models/register.ts";
+import { canonical } from "./canonical.ts";
+import { HistoryError } from "./history-error.ts";
+import type { Invocation } from "./invocation.ts";
+import type { CallOutcome, DecodeCall } from "./operations.ts";
+import { argumentOf, partitionOf, succeededOf, unknownFunction } from "./values.ts";
 
 /** Decodes `read`, `write`, `delete`, which writes null, and `cas` with `[from, to]`. Values are any JSON. */
 export function decodeRegisterCall(invocation: Invocation, outcome: CallOutcome): RegisterCall {

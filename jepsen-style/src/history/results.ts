@@ -1,9 +1,9 @@
-import { isNotJson, outputNeeded } from "../models/not-json.js";
-import { canonical, textOf } from "./canonical.js";
-import type { EventType, ParsedEvent } from "./event.js";
-import { HistoryError } from "./history-error.js";
-import type { Invocation } from "./invocation.js";
-import type { Notes } from "./notes.js";
+import { isNotJson, outputNeeded } from "../models/not-json.ts";
+import { canonical, textOf } from "./canonical.ts";
+import type { EventType, ParsedEvent } from "./event.ts";
+import { HistoryError } from "./history-error.ts";
+import type { Invocation } from "./invocation.ts";
+import type { Notes } from "./notes.ts";
 
 /** What a function of a model takes and returns. */
 export type Signature =

@@ -1,8 +1,8 @@
-import type { SetCall } from "../models/set.js";
-import { canonical } from "./canonical.js";
-import { HistoryError } from "./history-error.js";
-import type { DecodeCall } from "./operations.js";
-import { argumentOf, list, partitionOf, readOr, unknownFunction } from "./values.js";
+import type { SetCall } from "../models/set.ts";
+import { canonical } from "./canonical.ts";
+import { HistoryError } from "./history-error.ts";
+import type { DecodeCall } from "./operations.ts";
+import { argumentOf, list, partitionOf, readOr, unknownFunction } from "./values.ts";
 
 /** Returns a decoder for `add`, `remove` and `read` of all elements. */
 export function setDecoder(): DecodeCall<SetCall> {

@@ -1,7 +1,7 @@
-import { textOf } from "./canonical.js";
-import { eventOf, type Fields, isMap, type LocatedEvent } from "./event.js";
-import { HistoryError } from "./history-error.js";
-import type { Notes } from "./notes.js";
+import { textOf } from "./canonical.ts";
+import { eventOf, type Fields, isMap, type LocatedEvent } from "./event.ts";
+import { HistoryError } from "./history-error.ts";
+import type { Notes } from "./notes.ts";
 
 const FIELDS = new Set([
   ...["f", "key", "value", "input", "output", "result", "call", "return"],

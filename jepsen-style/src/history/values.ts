@@ -1,9 +1,9 @@
-import { canonical } from "./canonical.js";
-import { isMap } from "./event.js";
-import { HistoryError } from "./history-error.js";
-import type { Invocation } from "./invocation.js";
-import type { Notes } from "./notes.js";
-import type { CallOutcome } from "./operations.js";
+import { canonical } from "./canonical.ts";
+import { isMap } from "./event.ts";
+import { HistoryError } from "./history-error.ts";
+import type { Invocation } from "./invocation.ts";
+import type { Notes } from "./notes.ts";
+import type { CallOutcome } from "./operations.ts";
 
 /**
  * Returns the argument of an operation that has no result. Throws a HistoryError if an `ok` completion has a

@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { createWriteStream, type WriteStream } from "node:fs";
-import type { HistoryEvent } from "./event.js";
-import { MachineClock } from "./machine-clock.js";
+import type { HistoryEvent } from "./event.ts";
+import { MachineClock } from "./machine-clock.ts";
 
 /**
  * Writes a history file. The order of `append` calls is the order of events; times are nanoseconds since it

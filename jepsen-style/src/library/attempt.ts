@@ -1,5 +1,5 @@
-import { invalidArgument } from "../checks/input-error.js";
-import type { HistoryEvent } from "../history/event.js";
+import { invalidArgument } from "../checks/input-error.ts";
+import type { HistoryEvent } from "../history/event.ts";
 
 /** The timeout and error classification for a call into user code. */
 export interface AttemptOptions {

@@ -1,5 +1,5 @@
 import { expect, it, vi } from "vitest";
-import { type CustomModel, check, checkFile, InputError, Recorder, report } from "../index.js";
+import { type CustomModel, check, checkFile, InputError, Recorder, report } from "../index.ts";
 
 const stack: CustomModel<unknown[]> = {
   init: () => [],

@@ -1,15 +1,15 @@
-import { checkTexts, isInputProblem } from "../checks/history-check.js";
-import { InputError, invalidArgument } from "../checks/input-error.js";
-import { choiceOf, type ModelChoice } from "../checks/model-choice.js";
-import type { ModelName } from "../checks/model-names.js";
-import type { Progress } from "../checks/reading.js";
-import type { CheckReport } from "../checks/report.js";
-import type { HistoryEvent } from "../history/event.js";
-import type { HistoryText } from "../history/event-reader.js";
-import { isCustomModel, type NondeterministicModel } from "../models/custom-model.js";
-import { jsonOf } from "../models/outputs.js";
-import { renderCheck } from "../reports/page.js";
-import type { Recorder } from "./recorder.js";
+import { checkTexts, isInputProblem } from "../checks/history-check.ts";
+import { InputError, invalidArgument } from "../checks/input-error.ts";
+import { choiceOf, type ModelChoice } from "../checks/model-choice.ts";
+import type { ModelName } from "../checks/model-names.ts";
+import type { Progress } from "../checks/reading.ts";
+import type { CheckReport } from "../checks/report.ts";
+import type { HistoryEvent } from "../history/event.ts";
+import type { HistoryText } from "../history/event-reader.ts";
+import { isCustomModel, type NondeterministicModel } from "../models/custom-model.ts";
+import { jsonOf } from "../models/outputs.ts";
+import { renderCheck } from "../reports/page.ts";
+import type { Recorder } from "./recorder.ts";
 
 /** A recorder, or the events of a history in order. */
 export type RecordedHistory = Recorder | readonly HistoryEvent[];

@@ -1,9 +1,9 @@
-import type { Quorate } from "@quorate/sdk";
-import type { ModelChoice } from "../checks/model-choice.js";
-import type { ModelName } from "../checks/model-names.js";
-import type { NondeterministicModel } from "../models/custom-model.js";
-import type { Random } from "../random/seeded-random.js";
-import type { AttemptOptions, Invocation } from "./attempt.js";
+import type { Quorate } from "#sdk";
+import type { ModelChoice } from "../checks/model-choice.ts";
+import type { ModelName } from "../checks/model-names.ts";
+import type { NondeterministicModel } from "../models/custom-model.ts";
+import type { Random } from "../random/seeded-random.ts";
+import type { AttemptOptions, Invocation } from "./attempt.ts";
 
 /** The exports of a custom workload module, as in `quorate-jepsen run --workload ./mine.mjs`. */
 export interface CustomWorkload extends AttemptOptions {

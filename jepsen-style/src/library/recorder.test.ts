@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { checkTexts } from "../checks/history-check.js";
-import { recordOfTexts } from "../reports/run-record.js";
-import { check } from "./check.js";
-import { Recorder } from "./recorder.js";
+import { checkTexts } from "../checks/history-check.ts";
+import { recordOfTexts } from "../reports/run-record.ts";
+import { check } from "./check.ts";
+import { Recorder } from "./recorder.ts";
 
 const textsOf = (files) => files.map((lines, at) => ({ name: `${"abc"[at]}.jsonl`, lines }));
 const checked = (...files) => checkTexts(textsOf(files), { model: { name: "register" } });

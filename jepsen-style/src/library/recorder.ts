@@ -1,11 +1,11 @@
 import { existsSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
-import { InputError, invalidArgument } from "../checks/input-error.js";
-import { MachineClock } from "../history/machine-clock.js";
-import { recordable } from "../models/not-json.js";
-import { jsonOf } from "../models/outputs.js";
-import { type AttemptOptions, attempt, type Invocation, validInvocation } from "./attempt.js";
-import { RecordingFile } from "./recording-file.js";
+import { InputError, invalidArgument } from "../checks/input-error.ts";
+import { MachineClock } from "../history/machine-clock.ts";
+import { recordable } from "../models/not-json.ts";
+import { jsonOf } from "../models/outputs.ts";
+import { type AttemptOptions, attempt, type Invocation, validInvocation } from "./attempt.ts";
+import { RecordingFile } from "./recording-file.ts";
 
 /** The options of a {@link Recorder}. */
 export interface RecorderOptions extends AttemptOptions {

@@ -2,9 +2,9 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { checkTexts } from "../checks/history-check.js";
-import { Recorder } from "./recorder.js";
-import { RecordingFile } from "./recording-file.js";
+import { checkTexts } from "../checks/history-check.ts";
+import { Recorder } from "./recorder.ts";
+import { RecordingFile } from "./recording-file.ts";
 
 let folder = "";
 beforeEach(() => {

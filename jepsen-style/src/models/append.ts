@@ -1,7 +1,7 @@
-import { ILLEGAL, type Machine, type Model, type Operation } from "./model.js";
-import { describeMismatch } from "./outputs.js";
-import { countBefore } from "./sorted-list.js";
-import { occurring } from "./substrings.js";
+import { ILLEGAL, type Machine, type Model, type Operation } from "./model.ts";
+import { describeMismatch } from "./outputs.ts";
+import { countBefore } from "./sorted-list.ts";
+import { occurring } from "./substrings.ts";
 
 /** A call on a string that starts empty. */
 export type AppendCall =

@@ -1,5 +1,5 @@
-import type { Model } from "./model.js";
-import { modelOf } from "./object.js";
+import type { Model } from "./model.ts";
+import { modelOf } from "./object.ts";
 
 /** Account balances, by name. An account not listed has a balance of 0. */
 export type Balances = readonly (readonly [account: string, balance: number])[];

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { decodeState, encodeState, sortedState } from "./custom-state.js";
+import { decodeState, encodeState, sortedState } from "./custom-state.ts";
 
 class Account {
   balance = 1;

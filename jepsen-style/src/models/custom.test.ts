@@ -1,7 +1,7 @@
 import { inspect } from "node:util";
 import { assert, expect, it } from "vitest";
-import { checkLinearizability } from "../checkers/linearizability.js";
-import { customModel } from "./custom.js";
+import { checkLinearizability } from "../checkers/linearizability.ts";
+import { customModel } from "./custom.ts";
 
 const namesOf = (count) => Array.from({ length: count }, (_, n) => `e${n}`);
 

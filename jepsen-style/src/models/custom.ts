@@ -1,11 +1,11 @@
 import { inspect, isDeepStrictEqual } from "node:util";
-import type { ModelOperation, NondeterministicModel, StepResult, Transition } from "./custom-model.js";
-import { copyOf, decodeState, encodeState, isJsonState, sortedState } from "./custom-state.js";
-import type { Model } from "./model.js";
-import { isNotJson, outputNeeded } from "./not-json.js";
-import { modelOf } from "./object.js";
-import { mayUseOrder } from "./order-use.js";
-import { describeMismatch, jsonOf, matches } from "./outputs.js";
+import type { ModelOperation, NondeterministicModel, StepResult, Transition } from "./custom-model.ts";
+import { copyOf, decodeState, encodeState, isJsonState, sortedState } from "./custom-state.ts";
+import type { Model } from "./model.ts";
+import { isNotJson, outputNeeded } from "./not-json.ts";
+import { modelOf } from "./object.ts";
+import { mayUseOrder } from "./order-use.ts";
+import { describeMismatch, jsonOf, matches } from "./outputs.ts";
 
 export type CustomCall = ModelOperation & { readonly key: string };
 

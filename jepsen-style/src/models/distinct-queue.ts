@@ -1,5 +1,5 @@
-import type { Operation } from "./model.js";
-import { Zones } from "./zones.js";
+import type { Operation } from "./model.ts";
+import { Zones } from "./zones.ts";
 
 /** An enqueue or a dequeue. The value of a dequeue is undefined if it is unknown. */
 type QueueOperation = Operation<{ readonly f: "enqueue" | "dequeue"; readonly value: string | undefined }>;

@@ -1,5 +1,5 @@
-import type { Operation } from "./model.js";
-import { type Zone, Zones } from "./zones.js";
+import type { Operation } from "./model.ts";
+import { type Zone, Zones } from "./zones.ts";
 
 type Call = { readonly f: "read" | "write"; readonly value: string } | { readonly f: "cas" };
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { analyseSet } from "./distinct-set.js";
-import type { SetOperation } from "./set-changes.js";
+import { analyseSet } from "./distinct-set.ts";
+import type { SetOperation } from "./set-changes.ts";
 
 const add = { f: "add", value: "a" } as const;
 const read = (...elements: string[]) => ({ f: "read", elements }) as const;

@@ -5,8 +5,8 @@ import {
   type Removal,
   type SetChanges,
   type SetOperation,
-} from "./set-changes.js";
-import { countBefore } from "./sorted-list.js";
+} from "./set-changes.ts";
+import { countBefore } from "./sorted-list.ts";
 
 /** What the reads of a set prove. `undecided` means that some elements need a search. */
 export type SetAnalysis =

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { checkLinearizability } from "../checkers/linearizability.js";
-import { decodeLockCall } from "../history/object-history.js";
-import { readHistory } from "../history/operations.js";
-import { lockModel } from "./lock.js";
+import { checkLinearizability } from "../checkers/linearizability.ts";
+import { decodeLockCall } from "../history/object-history.ts";
+import { readHistory } from "../history/operations.ts";
+import { lockModel } from "./lock.ts";
 
 /** Returns the verdict for a sequential history of these calls. */
 function verdictOf(...calls: readonly [f: string, token: number, result?: boolean][]): string {

@@ -1,5 +1,5 @@
-import type { Model } from "./model.js";
-import { modelOf } from "./object.js";
+import type { Model } from "./model.ts";
+import { modelOf } from "./object.ts";
 
 /** A call on a lock with fencing tokens. */
 export type LockCall =

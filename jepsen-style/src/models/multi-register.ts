@@ -1,7 +1,7 @@
-import type { Model } from "./model.js";
-import { modelOf } from "./object.js";
-import { REGISTER_INITIAL } from "./register.js";
-import { numberAt, replaceAt, symbol, Vocabulary } from "./vocabulary.js";
+import type { Model } from "./model.ts";
+import { modelOf } from "./object.ts";
+import { REGISTER_INITIAL } from "./register.ts";
+import { numberAt, replaceAt, symbol, Vocabulary } from "./vocabulary.ts";
 
 /** A read or a write of one register within a transaction; a read contains the value that it returned. */
 export interface Access {

@@ -1,4 +1,4 @@
-import { jsonOf } from "./outputs.js";
+import { jsonOf } from "./outputs.ts";
 
 /** Stands in a history for a value that JSON cannot represent, such as an HTTP response. */
 interface NotJson {

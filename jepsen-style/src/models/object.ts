@@ -1,5 +1,5 @@
-import type { Model, Operation, Parts } from "./model.js";
-import { type Behaviour, machineOf } from "./text-states.js";
+import type { Model, Operation, Parts } from "./model.ts";
+import { type Behaviour, machineOf } from "./text-states.ts";
 
 /** Defines a kind of object, for both the search and the reports. */
 export interface ObjectKind<Call> {

@@ -1,6 +1,6 @@
-import { type LockCall, observesLock, tokenMismatch } from "./lock.js";
-import type { Model } from "./model.js";
-import { modelOf } from "./object.js";
+import { type LockCall, observesLock, tokenMismatch } from "./lock.ts";
+import type { Model } from "./model.ts";
+import { modelOf } from "./object.ts";
 
 /**
  * The state of a fenced semaphore: the last token issued, and the holders whose accepted writes are not all

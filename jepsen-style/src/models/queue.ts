@@ -1,7 +1,7 @@
-import { decideQueue } from "./distinct-queue.js";
-import type { Model, Operation } from "./model.js";
-import { modelOf } from "./object.js";
-import { Vocabulary } from "./vocabulary.js";
+import { decideQueue } from "./distinct-queue.ts";
+import type { Model, Operation } from "./model.ts";
+import { modelOf } from "./object.ts";
+import { Vocabulary } from "./vocabulary.ts";
 
 /** A call on a queue. Values are compared by their text. */
 export type QueueCall =

@@ -1,6 +1,6 @@
-import { decideRegister } from "./distinct-register.js";
-import { ILLEGAL, type Machine, type Model, type Operation } from "./model.js";
-import { Vocabulary } from "./vocabulary.js";
+import { decideRegister } from "./distinct-register.ts";
+import { ILLEGAL, type Machine, type Model, type Operation } from "./model.ts";
+import { Vocabulary } from "./vocabulary.ts";
 
 /**
  * A call on a register. Values are compared by their text: a caller with typed values passes canonical JSON,

@@ -1,5 +1,5 @@
-import type { Operation } from "./model.js";
-import { countBefore } from "./sorted-list.js";
+import type { Operation } from "./model.ts";
+import { countBefore } from "./sorted-list.ts";
 
 /** An operation on a set. */
 export type SetOperation = Operation<

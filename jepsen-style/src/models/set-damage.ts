@@ -1,5 +1,5 @@
-import { NEVER, type SetOperation } from "./set-changes.js";
-import { countBefore } from "./sorted-list.js";
+import { NEVER, type SetOperation } from "./set-changes.ts";
+import { countBefore } from "./sorted-list.ts";
 
 /** What the history says about when an element was in the set. */
 interface Lifetime {

@@ -1,8 +1,8 @@
-import { analyseSet } from "./distinct-set.js";
-import type { Model, Operation } from "./model.js";
-import { modelOf } from "./object.js";
-import { wrongElements } from "./set-damage.js";
-import { numberAt, symbol, Vocabulary } from "./vocabulary.js";
+import { analyseSet } from "./distinct-set.ts";
+import type { Model, Operation } from "./model.ts";
+import { modelOf } from "./object.ts";
+import { wrongElements } from "./set-damage.ts";
+import { numberAt, symbol, Vocabulary } from "./vocabulary.ts";
 
 /** A call on a set. Elements are compared by their texts. */
 export type SetCall =

@@ -1,5 +1,5 @@
-import type { StateGroups } from "./model.js";
-import type { Vocabulary } from "./vocabulary.js";
+import type { StateGroups } from "./model.ts";
+import type { Vocabulary } from "./vocabulary.ts";
 
 /** How a model's states can be equal apart from the order of their entries. */
 export interface Ordering<Call> {

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { occurring } from "./substrings.js";
+import { occurring } from "./substrings.ts";
 
 it.each([20, 2_000])("finds which of %i parts occur, also if they overlap or end a text", (count) => {
   const parts = ["", ...Array.from({ length: count }, (_, n) => String(n))];

@@ -1,6 +1,6 @@
-import { ILLEGAL, type Machine } from "./model.js";
-import { type Ordering, UnorderedStates } from "./state-groups.js";
-import { Vocabulary } from "./vocabulary.js";
+import { ILLEGAL, type Machine } from "./model.ts";
+import { type Ordering, UnorderedStates } from "./state-groups.ts";
+import { Vocabulary } from "./vocabulary.ts";
 
 /** The behaviour of an object, with states encoded as strings. Equal states must have equal strings. */
 export interface Behaviour<Call> {

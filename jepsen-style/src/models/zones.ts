@@ -1,4 +1,4 @@
-import { countBefore } from "./sorted-list.js";
+import { countBefore } from "./sorted-list.ts";
 
 /** An open interval of time; empty unless `from` is before `to`. */
 export interface Zone {

@@ -1,6 +1,6 @@
-import { type Damage, damageLog } from "../cluster/damage.js";
-import type { Nemesis } from "./nemesis.js";
-import { minoritySize } from "./targets.js";
+import { type Damage, damageLog } from "../cluster/damage.ts";
+import type { Nemesis } from "./nemesis.ts";
+import { minoritySize } from "./targets.ts";
 
 /** Exit code of a server with a damaged log. */
 const EXIT_DAMAGED = 1;

@@ -1,5 +1,5 @@
-import type { Nemesis } from "./nemesis.js";
-import { minoritySize } from "./targets.js";
+import type { Nemesis } from "./nemesis.ts";
+import { minoritySize } from "./targets.ts";
 
 /**
  * Silences a minority that usually includes the leader, without resetting any connection: either towards

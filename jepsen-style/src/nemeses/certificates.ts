@@ -1,5 +1,5 @@
-import type { Nemesis } from "./nemesis.js";
-import { chooseTargets } from "./targets.js";
+import type { Nemesis } from "./nemesis.ts";
+import { chooseTargets } from "./targets.ts";
 
 /**
  * Replaces the certificates of some running nodes, which must reload them by themselves. There is nothing to

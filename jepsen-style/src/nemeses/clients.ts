@@ -1,7 +1,7 @@
-import type { ClientProcess } from "../clients/client-process.js";
-import type { Subject } from "../cluster/subject.js";
-import { seededRandom } from "../random/seeded-random.js";
-import type { Nemesis } from "./nemesis.js";
+import type { ClientProcess } from "../clients/client-process.ts";
+import type { Subject } from "../cluster/subject.ts";
+import { seededRandom } from "../random/seeded-random.ts";
+import type { Nemesis } from "./nemesis.ts";
 
 /**
  * Creates a nemesis that affects about half of the clients. The clients run in child processes, a few per

@@ -1,6 +1,6 @@
-import { WallClocks } from "../cluster/wall-clocks.js";
-import type { Nemesis } from "./nemesis.js";
-import { chooseTargets } from "./targets.js";
+import { WallClocks } from "../cluster/wall-clocks.ts";
+import type { Nemesis } from "./nemesis.ts";
+import { chooseTargets } from "./targets.ts";
 
 /** How far to set clocks forward or back, in seconds: from less than a lease to a year. */
 const JUMPS_S = [2, 60, 3_600, 86_400, 31_536_000];

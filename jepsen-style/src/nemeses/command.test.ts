@@ -3,9 +3,9 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import type { Subject } from "../cluster/subject.js";
-import { seededRandom } from "../random/seeded-random.js";
-import { commandNemesis } from "./command.js";
+import type { Subject } from "../cluster/subject.ts";
+import { seededRandom } from "../random/seeded-random.ts";
+import { commandNemesis } from "./command.ts";
 
 test("a failed fault command is still healed, since it may have partly run", async () => {
   const directory = mkdtempSync(join(tmpdir(), "quorate-command-"));

@@ -1,7 +1,7 @@
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import type { Subject } from "../cluster/subject.js";
-import type { Nemesis } from "./nemesis.js";
+import type { Subject } from "../cluster/subject.ts";
+import type { Nemesis } from "./nemesis.ts";
 
 /**
  * Creates a nemesis from a user's shell command, which is run with the argument `strike` and, some seconds

@@ -1,8 +1,8 @@
-import type { Direction } from "@quorate/testing/network";
-import type { Cluster } from "../cluster/cluster.js";
-import type { Link } from "../cluster/network.js";
-import type { Random } from "../random/seeded-random.js";
-import type { Nemesis } from "./nemesis.js";
+import type { Direction } from "#testing/network";
+import type { Cluster } from "../cluster/cluster.ts";
+import type { Link } from "../cluster/network.ts";
+import type { Random } from "../random/seeded-random.ts";
+import type { Nemesis } from "./nemesis.ts";
 
 interface Shape {
   readonly words: string;

@@ -1,6 +1,6 @@
-import { type Random, seededRandom } from "../random/seeded-random.js";
-import type { Nemesis } from "./nemesis.js";
-import { chooseTargets } from "./targets.js";
+import { type Random, seededRandom } from "../random/seeded-random.ts";
+import type { Nemesis } from "./nemesis.ts";
+import { chooseTargets } from "./targets.ts";
 
 /** One chunk in this many is corrupted, so that some messages arrive before each connection breaks. */
 const PIECES_PER_CHANGE = 20;

@@ -1,7 +1,7 @@
-import type { ContainerCluster } from "../cluster/container-cluster.js";
-import type { Random } from "../random/seeded-random.js";
-import type { Nemesis } from "./nemesis.js";
-import { minoritySize } from "./targets.js";
+import type { ContainerCluster } from "../cluster/container-cluster.ts";
+import type { Random } from "../random/seeded-random.ts";
+import type { Nemesis } from "./nemesis.ts";
+import { minoritySize } from "./targets.ts";
 
 /** Chooses which of these nodes to disconnect; they are in random order. */
 type Choose = (names: readonly string[], cluster: ContainerCluster, random: Random) => Promise<string[]>;

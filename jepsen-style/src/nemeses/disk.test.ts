@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { expect, test } from "vitest";
-import { disks } from "./disk.js";
+import { disks } from "./disk.ts";
 
 test("disk faults are unavailable when strace is installed but may not attach", () => {
   const directory = mkdtempSync(join(tmpdir(), "quorate-strace-"));

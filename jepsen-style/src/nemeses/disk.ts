@@ -1,9 +1,9 @@
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { ServerProcess } from "../cluster/server-process.js";
-import type { Nemesis } from "./nemesis.js";
-import { chooseTargets } from "./targets.js";
+import type { ServerProcess } from "../cluster/server-process.ts";
+import type { Nemesis } from "./nemesis.ts";
+import { chooseTargets } from "./targets.ts";
 
 /** How much longer a slow sync takes, in microseconds: longer than a heartbeat, shorter than an election. */
 const DELAY_US = 300_000;

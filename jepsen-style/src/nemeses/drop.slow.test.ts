@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { Cluster } from "../cluster/cluster.js";
-import { Network } from "../cluster/network.js";
-import { seededRandom } from "../random/seeded-random.js";
-import { drop } from "./drop.js";
+import { Cluster } from "../cluster/cluster.ts";
+import { Network } from "../cluster/network.ts";
+import { seededRandom } from "../random/seeded-random.ts";
+import { drop } from "./drop.ts";
 
 /** A seed for which the nemesis resets connections. */
 const SEED = 7;

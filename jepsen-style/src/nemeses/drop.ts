@@ -1,6 +1,6 @@
-import type { Cluster } from "../cluster/cluster.js";
-import { type Random, seededRandom } from "../random/seeded-random.js";
-import type { Fault, Nemesis } from "./nemesis.js";
+import type { Cluster } from "../cluster/cluster.ts";
+import { type Random, seededRandom } from "../random/seeded-random.ts";
+import type { Fault, Nemesis } from "./nemesis.ts";
 
 /**
  * Pause between two resets of a flaky network, in milliseconds: time for gRPC to reconnect and be cut again.

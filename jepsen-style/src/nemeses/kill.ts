@@ -1,6 +1,6 @@
-import type { StartedCluster } from "../cluster/started-cluster.js";
-import type { Nemesis } from "./nemesis.js";
-import { chooseTargets } from "./targets.js";
+import type { StartedCluster } from "../cluster/started-cluster.ts";
+import type { Nemesis } from "./nemesis.ts";
+import { chooseTargets } from "./targets.ts";
 
 /** Kills servers with SIGKILL; heals by restarting them on their data. */
 export const kill: Nemesis<StartedCluster> = {

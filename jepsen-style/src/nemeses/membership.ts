@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { QuorateError } from "@quorate/sdk";
-import type { StartedCluster } from "../cluster/started-cluster.js";
-import type { Nemesis } from "./nemesis.js";
+import { QuorateError } from "#sdk";
+import type { StartedCluster } from "../cluster/started-cluster.ts";
+import type { Nemesis } from "./nemesis.ts";
 
 /**
  * How long a change may take, in milliseconds: other faults may delay it, or keep the node from catching up.

@@ -1,23 +1,23 @@
-import type { ContainerCluster } from "../cluster/container-cluster.js";
-import { bitRot } from "./bit-rot.js";
-import { blackout } from "./blackout.js";
-import { certificates } from "./certificates.js";
-import { clientFaults } from "./clients.js";
-import { clock } from "./clock.js";
-import { connection } from "./connection.js";
-import { corruption } from "./corruption.js";
-import { disconnections } from "./disconnection.js";
-import { disks } from "./disk.js";
-import { drop } from "./drop.js";
-import { kill } from "./kill.js";
-import { membership } from "./membership.js";
-import type { Nemesis } from "./nemesis.js";
-import { partitions } from "./partition.js";
-import { pause } from "./pause.js";
-import { powerLoss } from "./power-loss.js";
-import { rollingRestart } from "./rolling-restart.js";
-import { slowNetwork } from "./slow-network.js";
-import { transfer } from "./transfer.js";
+import type { ContainerCluster } from "../cluster/container-cluster.ts";
+import { bitRot } from "./bit-rot.ts";
+import { blackout } from "./blackout.ts";
+import { certificates } from "./certificates.ts";
+import { clientFaults } from "./clients.ts";
+import { clock } from "./clock.ts";
+import { connection } from "./connection.ts";
+import { corruption } from "./corruption.ts";
+import { disconnections } from "./disconnection.ts";
+import { disks } from "./disk.ts";
+import { drop } from "./drop.ts";
+import { kill } from "./kill.ts";
+import { membership } from "./membership.ts";
+import type { Nemesis } from "./nemesis.ts";
+import { partitions } from "./partition.ts";
+import { pause } from "./pause.ts";
+import { powerLoss } from "./power-loss.ts";
+import { rollingRestart } from "./rolling-restart.ts";
+import { slowNetwork } from "./slow-network.ts";
+import { transfer } from "./transfer.ts";
 
 /** Every nemesis. */
 export const NEMESES: readonly Nemesis[] = [

@@ -1,6 +1,6 @@
-import type { Cluster } from "../cluster/cluster.js";
-import type { Subject } from "../cluster/subject.js";
-import type { Random } from "../random/seeded-random.js";
+import type { Cluster } from "../cluster/cluster.ts";
+import type { Subject } from "../cluster/subject.ts";
+import type { Random } from "../random/seeded-random.ts";
 
 /** An active fault. */
 export interface Fault {

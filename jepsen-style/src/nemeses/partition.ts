@@ -1,8 +1,8 @@
-import type { Cluster } from "../cluster/cluster.js";
-import type { Link } from "../cluster/network.js";
-import type { Random } from "../random/seeded-random.js";
-import type { Nemesis } from "./nemesis.js";
-import { minoritySize } from "./targets.js";
+import type { Cluster } from "../cluster/cluster.ts";
+import type { Link } from "../cluster/network.ts";
+import type { Random } from "../random/seeded-random.ts";
+import type { Nemesis } from "./nemesis.ts";
+import { minoritySize } from "./targets.ts";
 
 /** A way to partition the nodes. */
 interface Cut {

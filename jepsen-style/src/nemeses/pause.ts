@@ -1,6 +1,6 @@
-import type { StartedCluster } from "../cluster/started-cluster.js";
-import type { Nemesis } from "./nemesis.js";
-import { chooseTargets } from "./targets.js";
+import type { StartedCluster } from "../cluster/started-cluster.ts";
+import type { Nemesis } from "./nemesis.ts";
+import { chooseTargets } from "./targets.ts";
 
 /** Pauses servers with SIGSTOP; heals with SIGCONT, so that they resume with an outdated view. */
 export const pause: Nemesis<StartedCluster> = {

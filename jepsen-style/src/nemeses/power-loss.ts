@@ -1,6 +1,6 @@
 import { join } from "node:path";
-import type { Nemesis } from "./nemesis.js";
-import { chooseTargets } from "./targets.js";
+import type { Nemesis } from "./nemesis.ts";
+import { chooseTargets } from "./targets.ts";
 
 /**
  * Kills servers and reverts unsynced writes to their logs, as if their machines lost power; heals by

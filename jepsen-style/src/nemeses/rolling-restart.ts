@@ -1,5 +1,5 @@
-import type { StartedCluster } from "../cluster/started-cluster.js";
-import type { Nemesis } from "./nemesis.js";
+import type { StartedCluster } from "../cluster/started-cluster.ts";
+import type { Nemesis } from "./nemesis.ts";
 
 /** How long to wait until all nodes are ready before stopping the next one regardless, in milliseconds. */
 const READY_TIMEOUT_MS = 20_000;

@@ -1,11 +1,11 @@
 import { setImmediate as turn } from "node:timers/promises";
 import { beforeEach, expect, test } from "vitest";
-import { eventuallyPasses } from "../../../test/eventually.js";
-import { ClientProcesses } from "../clients/client-processes.js";
-import type { Subject } from "../cluster/subject.js";
-import { seededRandom } from "../random/seeded-random.js";
-import type { Fault, Nemesis } from "./nemesis.js";
-import { runNemeses } from "./schedule.js";
+import { eventuallyPasses } from "../../../test/eventually.ts";
+import { ClientProcesses } from "../clients/client-processes.ts";
+import type { Subject } from "../cluster/subject.ts";
+import { seededRandom } from "../random/seeded-random.ts";
+import type { Fault, Nemesis } from "./nemesis.ts";
+import { runNemeses } from "./schedule.ts";
 
 /** A seed with a short gap between the first two faults. */
 const SEED = 75;

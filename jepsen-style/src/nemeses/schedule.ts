@@ -1,7 +1,7 @@
-import type { Subject } from "../cluster/subject.js";
-import { pauseFor } from "../processes/pause-for.js";
-import type { Random } from "../random/seeded-random.js";
-import type { Fault, Nemesis } from "./nemesis.js";
+import type { Subject } from "../cluster/subject.ts";
+import { pauseFor } from "../processes/pause-for.ts";
+import type { Random } from "../random/seeded-random.ts";
+import type { Fault, Nemesis } from "./nemesis.ts";
 
 /**
  * The least length of a fault-free period in milliseconds. There is one at the start, so that every key

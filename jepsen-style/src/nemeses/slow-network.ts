@@ -1,6 +1,6 @@
-import { seededRandom } from "../random/seeded-random.js";
-import type { Nemesis } from "./nemesis.js";
-import { chooseTargets } from "./targets.js";
+import { seededRandom } from "../random/seeded-random.ts";
+import type { Nemesis } from "./nemesis.ts";
+import { chooseTargets } from "./targets.ts";
 
 /** The minimum and maximum one-way latency, in milliseconds, covering regional to intercontinental links. */
 const LATENCY_MIN_MS = 5;

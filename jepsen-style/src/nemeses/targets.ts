@@ -1,5 +1,5 @@
-import type { StartedCluster } from "../cluster/started-cluster.js";
-import type { Random } from "../random/seeded-random.js";
+import type { StartedCluster } from "../cluster/started-cluster.ts";
+import type { Random } from "../random/seeded-random.ts";
 
 /** The size of the largest minority. */
 export function minoritySize(nodes: number): number {

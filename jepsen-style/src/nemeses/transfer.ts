@@ -1,5 +1,5 @@
-import type { StartedCluster } from "../cluster/started-cluster.js";
-import type { Nemesis } from "./nemesis.js";
+import type { StartedCluster } from "../cluster/started-cluster.ts";
+import type { Nemesis } from "./nemesis.ts";
 
 /** Transfers leadership to another node, as before maintenance. There is nothing to heal. */
 export const transfer: Nemesis<StartedCluster> = {

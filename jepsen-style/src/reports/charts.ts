@@ -1,5 +1,5 @@
-import { html, type Markup } from "./markup.js";
-import type { RecordedFault, RunRecord } from "./run-record.js";
+import { html, type Markup } from "./markup.ts";
+import type { RecordedFault, RunRecord } from "./run-record.ts";
 
 /** The number of time buckets. Each is a few pixels wide. */
 const BUCKETS = 120;

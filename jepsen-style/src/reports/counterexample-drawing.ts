@@ -1,7 +1,7 @@
-import type { Counterexample } from "../checks/counterexample.js";
-import { ABRIDGED, describeOrder, describeStart, describeUnknown } from "../checks/counterexample-text.js";
-import { describeOrigin } from "../history/origin.js";
-import { html, type Markup } from "./markup.js";
+import type { Counterexample } from "../checks/counterexample.ts";
+import { ABRIDGED, describeOrder, describeStart, describeUnknown } from "../checks/counterexample-text.ts";
+import { describeOrigin } from "../history/origin.ts";
+import { html, type Markup } from "./markup.ts";
 
 const ROW_HEIGHT = 30;
 const WIDTH = 1_000;

@@ -1,6 +1,6 @@
-import type { ReportedAnomaly } from "../checks/transaction-report.js";
-import { describeOrigin } from "../history/origin.js";
-import { html, type Markup } from "./markup.js";
+import type { ReportedAnomaly } from "../checks/transaction-report.ts";
+import { describeOrigin } from "../history/origin.ts";
+import { html, type Markup } from "./markup.ts";
 
 const SIZE = 320;
 const RADIUS = 110;

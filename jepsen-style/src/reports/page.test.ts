@@ -3,11 +3,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Script } from "node:vm";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { checkTexts } from "../checks/history-check.js";
-import { textsOf } from "../checks/reading.js";
-import { drawCharts } from "./charts.js";
-import { renderReport } from "./page.js";
-import { readRecord } from "./run-record.js";
+import { checkTexts } from "../checks/history-check.ts";
+import { textsOf } from "../checks/reading.ts";
+import { drawCharts } from "./charts.ts";
+import { renderReport } from "./page.ts";
+import { readRecord } from "./run-record.ts";
 
 const HOSTILE = '</script><img src="http://example.org/">';
 

@@ -1,14 +1,14 @@
 import { readFileSync } from "node:fs";
-import { type CheckReport, count } from "../checks/report.js";
-import type { DialectName } from "../history/dialect.js";
-import type { HistoryText } from "../history/event-reader.js";
-import type { Origin } from "../history/origin.js";
-import { drawCharts, tabulate } from "./charts.js";
-import { drawCounterexample } from "./counterexample-drawing.js";
-import { drawAnomaly } from "./cycle-drawing.js";
-import { html, type Markup } from "./markup.js";
-import { type RunRecord, recordOfTexts } from "./run-record.js";
-import { timelineOf } from "./timeline-data.js";
+import { type CheckReport, count } from "../checks/report.ts";
+import type { DialectName } from "../history/dialect.ts";
+import type { HistoryText } from "../history/event-reader.ts";
+import type { Origin } from "../history/origin.ts";
+import { drawCharts, tabulate } from "./charts.ts";
+import { drawCounterexample } from "./counterexample-drawing.ts";
+import { drawAnomaly } from "./cycle-drawing.ts";
+import { html, type Markup } from "./markup.ts";
+import { type RunRecord, recordOfTexts } from "./run-record.ts";
+import { timelineOf } from "./timeline-data.ts";
 
 /** The contents of a report. */
 export interface Report {

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { recordOfTexts } from "./run-record.js";
+import { recordOfTexts } from "./run-record.ts";
 
 it("reads the times of EDN events and faults in nanoseconds since 1970", () => {
   const lines = [

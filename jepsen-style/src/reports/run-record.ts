@@ -1,13 +1,13 @@
 import { existsSync, readFileSync } from "node:fs";
-import { readLines } from "../checks/lines.js";
-import { textOf } from "../history/canonical.js";
-import type { DialectName } from "../history/dialect.js";
-import type { EventType, Fields, LocatedEvent } from "../history/event.js";
-import { eventTime } from "../history/event.js";
-import { EventReader, type HistoryText } from "../history/event-reader.js";
-import { type Invocation, OpenInvocations } from "../history/invocation.js";
-import { NS_PER_MS } from "../history/recordings.js";
-import { type OutcomeCounts, outcomeOf, Tally } from "./tally.js";
+import { readLines } from "../checks/lines.ts";
+import { textOf } from "../history/canonical.ts";
+import type { DialectName } from "../history/dialect.ts";
+import type { EventType, Fields, LocatedEvent } from "../history/event.ts";
+import { eventTime } from "../history/event.ts";
+import { EventReader, type HistoryText } from "../history/event-reader.ts";
+import { type Invocation, OpenInvocations } from "../history/invocation.ts";
+import { NS_PER_MS } from "../history/recordings.ts";
+import { type OutcomeCounts, outcomeOf, Tally } from "./tally.ts";
 
 /**
  * Maximum number of operations in a report. A browser can still draw this many, and the page is about 10 MiB.

@@ -1,4 +1,4 @@
-import type { RecordedOperation, RunRecord } from "./run-record.js";
+import type { RecordedOperation, RunRecord } from "./run-record.ts";
 
 /** Compact operation data for the report's timeline script. Strings are stored as indexes into `texts`. */
 export interface TimelineData {

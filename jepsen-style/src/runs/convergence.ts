@@ -1,6 +1,6 @@
-import type { Subject } from "../cluster/subject.js";
-import { pauseFor } from "../processes/pause-for.js";
-import { FINAL_TIMEOUT_MS, RETRY_PAUSE_MS } from "./bounds.js";
+import type { Subject } from "../cluster/subject.ts";
+import { pauseFor } from "../processes/pause-for.ts";
+import { FINAL_TIMEOUT_MS, RETRY_PAUSE_MS } from "./bounds.ts";
 
 /** Whether the nodes converged to one state. */
 export type Convergence =

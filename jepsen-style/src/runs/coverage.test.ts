@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { semaphoreWorkload } from "../workloads/semaphore.js";
-import { callsOf } from "../workloads/situation.js";
-import { Coverage, describeTested } from "./coverage.js";
+import { semaphoreWorkload } from "../workloads/semaphore.ts";
+import { callsOf } from "../workloads/situation.ts";
+import { Coverage, describeTested } from "./coverage.ts";
 
 const read = { f: "read", value: null };
 const ok = { type: "ok", value: 1 } as const;

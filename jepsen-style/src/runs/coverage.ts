@@ -1,5 +1,5 @@
-import type { CheckReport } from "../checks/report.js";
-import type { Completion, Invoke, Situation } from "../workloads/workload.js";
+import type { CheckReport } from "../checks/report.ts";
+import type { Completion, Invoke, Situation } from "../workloads/workload.ts";
 
 /** How often a run put one promise to the test. */
 export interface Tested {

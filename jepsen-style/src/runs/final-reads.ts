@@ -1,11 +1,11 @@
-import { QuorateError } from "@quorate/sdk";
-import type { Api } from "../apis/api.js";
-import { type Client, type ClientOptions, openLocalClient } from "../clients/client.js";
-import type { Subject } from "../cluster/subject.js";
-import { pauseFor } from "../processes/pause-for.js";
-import { FINAL_TIMEOUT_MS, OPERATION_TIMEOUT_MS, RETRY_PAUSE_MS } from "./bounds.js";
-import type { Recording } from "./recording.js";
-import { recordOperation } from "./worker.js";
+import { QuorateError } from "#sdk";
+import type { Api } from "../apis/api.ts";
+import { type Client, type ClientOptions, openLocalClient } from "../clients/client.ts";
+import type { Subject } from "../cluster/subject.ts";
+import { pauseFor } from "../processes/pause-for.ts";
+import { FINAL_TIMEOUT_MS, OPERATION_TIMEOUT_MS, RETRY_PAUSE_MS } from "./bounds.ts";
+import type { Recording } from "./recording.ts";
+import { recordOperation } from "./worker.ts";
 
 /**
  * Performs the workload's final operations at all nodes in parallel, through one API. Returns descriptions of

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
-import type { CheckReport } from "../checks/report.js";
-import { Tally } from "../reports/tally.js";
-import { type Evidence, judge, type WorkloadEvidence } from "./judgement.js";
+import type { CheckReport } from "../checks/report.ts";
+import { Tally } from "../reports/tally.ts";
+import { type Evidence, judge, type WorkloadEvidence } from "./judgement.ts";
 
 const check: CheckReport = {
   verdict: "ok",

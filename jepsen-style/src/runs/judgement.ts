@@ -1,7 +1,7 @@
-import type { CheckReport } from "../checks/report.js";
-import type { Tally } from "../reports/tally.js";
-import { OK_SHARE_MIN } from "./bounds.js";
-import type { Convergence } from "./convergence.js";
+import type { CheckReport } from "../checks/report.ts";
+import type { Tally } from "../reports/tally.ts";
+import { OK_SHARE_MIN } from "./bounds.ts";
+import type { Convergence } from "./convergence.ts";
 
 /** The operations of one workload. */
 export interface WorkloadActivity {

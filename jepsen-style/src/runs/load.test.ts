@@ -2,13 +2,13 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { ClientProcesses } from "../clients/client-processes.js";
-import type { Subject } from "../cluster/subject.js";
-import { seededRandom } from "../random/seeded-random.js";
-import { registerWorkload } from "../workloads/register.js";
-import { OVERTIME_MAX } from "./bounds.js";
-import { runLoadAndFaults } from "./load.js";
-import { Recording } from "./recording.js";
+import { ClientProcesses } from "../clients/client-processes.ts";
+import type { Subject } from "../cluster/subject.ts";
+import { seededRandom } from "../random/seeded-random.ts";
+import { registerWorkload } from "../workloads/register.ts";
+import { OVERTIME_MAX } from "./bounds.ts";
+import { runLoadAndFaults } from "./load.ts";
+import { Recording } from "./recording.ts";
 
 const TIME_LIMIT_S = 0.2;
 

@@ -1,15 +1,15 @@
 import { setMaxListeners } from "node:events";
 import { appendFileSync, writeFileSync } from "node:fs";
-import type { Api, ApiChoice } from "../apis/api.js";
-import { openLocalClient } from "../clients/client.js";
-import type { Subject } from "../cluster/subject.js";
-import type { NemesisEvent } from "../nemeses/schedule.js";
-import { pauseFor } from "../processes/pause-for.js";
-import { type Random, seededRandom } from "../random/seeded-random.js";
-import { OVERTIME_MAX, PROGRESS_INTERVAL_MS, RETRY_PAUSE_MS } from "./bounds.js";
-import type { Recording } from "./recording.js";
-import type { ClientWait } from "./wait-meter.js";
-import { Worker } from "./worker.js";
+import type { Api, ApiChoice } from "../apis/api.ts";
+import { openLocalClient } from "../clients/client.ts";
+import type { Subject } from "../cluster/subject.ts";
+import type { NemesisEvent } from "../nemeses/schedule.ts";
+import { pauseFor } from "../processes/pause-for.ts";
+import { type Random, seededRandom } from "../random/seeded-random.ts";
+import { OVERTIME_MAX, PROGRESS_INTERVAL_MS, RETRY_PAUSE_MS } from "./bounds.ts";
+import type { Recording } from "./recording.ts";
+import type { ClientWait } from "./wait-meter.ts";
+import { Worker } from "./worker.ts";
 
 /** Milliseconds for which a pinned client stays at a node at least: several leases and timeouts. */
 const STAY_MS_MIN = 10_000;

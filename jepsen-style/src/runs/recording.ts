@@ -1,9 +1,9 @@
 import { join } from "node:path";
-import type { Api } from "../apis/api.js";
-import { HistoryWriter } from "../history/writer.js";
-import { Tally } from "../reports/tally.js";
-import type { Workload } from "../workloads/workload.js";
-import { Coverage } from "./coverage.js";
+import type { Api } from "../apis/api.ts";
+import { HistoryWriter } from "../history/writer.ts";
+import { Tally } from "../reports/tally.ts";
+import type { Workload } from "../workloads/workload.ts";
+import { Coverage } from "./coverage.ts";
 
 /** The history and outcome counts of one workload in a run. */
 export class Recording {

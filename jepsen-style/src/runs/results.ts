@@ -1,9 +1,9 @@
-import type { ApiChoice } from "../apis/api.js";
-import type { OutcomeCounts } from "../reports/tally.js";
-import type { Convergence } from "./convergence.js";
-import type { Tested } from "./coverage.js";
-import type { Judgement } from "./judgement.js";
-import type { ClientWait } from "./wait-meter.js";
+import type { ApiChoice } from "../apis/api.ts";
+import type { OutcomeCounts } from "../reports/tally.ts";
+import type { Convergence } from "./convergence.ts";
+import type { Tested } from "./coverage.ts";
+import type { Judgement } from "./judgement.ts";
+import type { ClientWait } from "./wait-meter.ts";
 
 /** The results of a run, as in results.json. */
 export interface RunResults extends Judgement {

@@ -1,11 +1,11 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { CheckReport } from "../checks/report.js";
-import { renderReport } from "../reports/page.js";
-import { readRecord } from "../reports/run-record.js";
-import { describeTested } from "./coverage.js";
-import { hadFaults, type RunResults } from "./results.js";
-import { describeWaits } from "./wait-meter.js";
+import type { CheckReport } from "../checks/report.ts";
+import { renderReport } from "../reports/page.ts";
+import { readRecord } from "../reports/run-record.ts";
+import { describeTested } from "./coverage.ts";
+import { hadFaults, type RunResults } from "./results.ts";
+import { describeWaits } from "./wait-meter.ts";
 
 /** Writes the HTML report for one workload from the files in the run's directory. */
 export function writeReport(results: RunResults, workload: string, check: CheckReport): void {

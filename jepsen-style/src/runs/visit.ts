@@ -1,8 +1,8 @@
-import { reasonOf } from "../checks/reason.js";
-import type { Access } from "../cluster/admission.js";
-import { type RunKeys, removeKeys } from "../cluster/run-keys.js";
-import type { Credentials } from "../cluster/security.js";
-import { OWN_PATH } from "../workloads/forbidden.js";
+import { reasonOf } from "../checks/reason.ts";
+import type { Access } from "../cluster/admission.ts";
+import { type RunKeys, removeKeys } from "../cluster/run-keys.ts";
+import type { Credentials } from "../cluster/security.ts";
+import { OWN_PATH } from "../workloads/forbidden.ts";
 
 /** An existing cluster, and the keys that a run creates in it. */
 export interface RunningCluster extends Access {

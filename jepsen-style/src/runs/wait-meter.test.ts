@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import type { Completion } from "../workloads/workload.js";
-import { describeWaits, WaitMeter } from "./wait-meter.js";
+import type { Completion } from "../workloads/workload.ts";
+import { describeWaits, WaitMeter } from "./wait-meter.ts";
 
 /** Returns the longest wait of operations that take a second each. */
 function longestMs(...completions: (Completion | undefined)[]): number {

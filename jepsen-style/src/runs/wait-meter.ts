@@ -1,5 +1,5 @@
-import type { Api } from "../apis/api.js";
-import type { Completion } from "../workloads/workload.js";
+import type { Api } from "../apis/api.ts";
+import type { Completion } from "../workloads/workload.ts";
 
 /** The longest time that one client waited to be served. */
 export interface ClientWait {

@@ -1,13 +1,13 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { Unavailable } from "@quorate/sdk";
 import { expect, test } from "vitest";
-import { seededRandom } from "../random/seeded-random.js";
-import { registerWorkload } from "../workloads/register.js";
-import type { Invoke } from "../workloads/workload.js";
-import { Recording } from "./recording.js";
-import { Worker } from "./worker.js";
+import { Unavailable } from "#sdk";
+import { seededRandom } from "../random/seeded-random.ts";
+import { registerWorkload } from "../workloads/register.ts";
+import type { Invoke } from "../workloads/workload.ts";
+import { Recording } from "./recording.ts";
+import { Worker } from "./worker.ts";
 
 /** A worker's first calls for a fixed seed, after `failures` failed connection attempts. */
 async function callsAfter(failures: number): Promise<Invoke[]> {

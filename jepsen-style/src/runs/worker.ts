@@ -1,15 +1,15 @@
-import { QuorateError } from "@quorate/sdk";
-import type { Api } from "../apis/api.js";
-import type { Client, ClientOptions } from "../clients/client.js";
-import type { Credentials } from "../cluster/security.js";
-import { EXPECTED } from "../history/event.js";
-import type { HistoryWriter } from "../history/writer.js";
-import { pauseFor } from "../processes/pause-for.js";
-import { type Random, seededRandom } from "../random/seeded-random.js";
-import type { Completion, Generator, Invoke, Workload } from "../workloads/workload.js";
-import { OPERATION_TIMEOUT_MS, RETRY_PAUSE_MS, SESSION_TTL_MS } from "./bounds.js";
-import type { Recording } from "./recording.js";
-import { type ClientWait, WaitMeter } from "./wait-meter.js";
+import { QuorateError } from "#sdk";
+import type { Api } from "../apis/api.ts";
+import type { Client, ClientOptions } from "../clients/client.ts";
+import type { Credentials } from "../cluster/security.ts";
+import { EXPECTED } from "../history/event.ts";
+import type { HistoryWriter } from "../history/writer.ts";
+import { pauseFor } from "../processes/pause-for.ts";
+import { type Random, seededRandom } from "../random/seeded-random.ts";
+import type { Completion, Generator, Invoke, Workload } from "../workloads/workload.ts";
+import { OPERATION_TIMEOUT_MS, RETRY_PAUSE_MS, SESSION_TTL_MS } from "./bounds.ts";
+import type { Recording } from "./recording.ts";
+import { type ClientWait, WaitMeter } from "./wait-meter.ts";
 
 /** Options of a worker. */
 export interface WorkerOptions {

@@ -1,12 +1,12 @@
-import { checkLinearizability, quickVerdict } from "../checkers/linearizability.js";
-import { scheduleOf } from "../checkers/schedule.js";
-import { SEARCH_ORDERS, Search } from "../checkers/search.js";
-import { Sweep } from "../checkers/sweep.js";
-import { Sweeps } from "../checkers/sweeps.js";
-import type { Machine, Model, Operation } from "../models/model.js";
-import type { Random } from "../random/seeded-random.js";
-import { confuse, generateHistory } from "./generated-history.js";
-import type { Reference } from "./reference.js";
+import { checkLinearizability, quickVerdict } from "../checkers/linearizability.ts";
+import { scheduleOf } from "../checkers/schedule.ts";
+import { SEARCH_ORDERS, Search } from "../checkers/search.ts";
+import { Sweep } from "../checkers/sweep.ts";
+import { Sweeps } from "../checkers/sweeps.ts";
+import type { Machine, Model, Operation } from "../models/model.ts";
+import type { Random } from "../random/seeded-random.ts";
+import { confuse, generateHistory } from "./generated-history.ts";
+import type { Reference } from "./reference.ts";
 
 /** Enough steps for a sweep through a small history, unless merging produces states without end. */
 const SWEEP_STEPS_MAX = 500;

@@ -1,6 +1,6 @@
-import { type CustomCall, customModel } from "../models/custom.js";
-import type { CustomModel } from "../models/custom-model.js";
-import type { Reference } from "./reference.js";
+import { type CustomCall, customModel } from "../models/custom.ts";
+import type { CustomModel } from "../models/custom-model.ts";
+import type { Reference } from "./reference.ts";
 
 /** What `put` and `get` do to a list of distinct values. `get` returns its output and the next list. */
 interface Rules {

@@ -1,9 +1,9 @@
-import type { Model, Operation } from "../models/model.js";
-import { type Random, seededRandom } from "../random/seeded-random.js";
-import { historyWithTimeouts, plainVerdict, verdictsOf } from "./algorithms.js";
-import { isLinearizableByDefinition } from "./definition.js";
-import { confuse, generateHistory } from "./generated-history.js";
-import type { Reference } from "./reference.js";
+import type { Model, Operation } from "../models/model.ts";
+import { type Random, seededRandom } from "../random/seeded-random.ts";
+import { historyWithTimeouts, plainVerdict, verdictsOf } from "./algorithms.ts";
+import { isLinearizableByDefinition } from "./definition.ts";
+import { confuse, generateHistory } from "./generated-history.ts";
+import type { Reference } from "./reference.ts";
 
 /** The verdicts of the checker and of the brute-force reference on one small history. */
 export interface Comparison {

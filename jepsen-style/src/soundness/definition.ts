@@ -1,5 +1,5 @@
-import type { Operation } from "../models/model.js";
-import { type ObjectReference, stateAfter } from "./reference.js";
+import type { Operation } from "../models/model.ts";
+import { type ObjectReference, stateAfter } from "./reference.ts";
 
 /**
  * Checks linearizability by brute force, trying every order of every subset. Serves as the reference for the

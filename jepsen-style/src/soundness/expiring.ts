@@ -1,10 +1,10 @@
-import { type CustomCall, customModel } from "../models/custom.js";
-import type { NondeterministicModel } from "../models/custom-model.js";
-import type { Operation } from "../models/model.js";
-import { seededRandom } from "../random/seeded-random.js";
-import { type Comparison, compareAlgorithms, compareWithSearch } from "./comparison.js";
-import { confuse, generateHistory } from "./generated-history.js";
-import type { Reference } from "./reference.js";
+import { type CustomCall, customModel } from "../models/custom.ts";
+import type { NondeterministicModel } from "../models/custom-model.ts";
+import type { Operation } from "../models/model.ts";
+import { seededRandom } from "../random/seeded-random.ts";
+import { type Comparison, compareAlgorithms, compareWithSearch } from "./comparison.ts";
+import { confuse, generateHistory } from "./generated-history.ts";
+import type { Reference } from "./reference.ts";
 
 /** A key whose `set` may be lost at once, and that may have expired by the time of a `refresh`. */
 const expiringKey: NondeterministicModel = {

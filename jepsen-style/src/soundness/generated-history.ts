@@ -1,6 +1,6 @@
-import type { Operation } from "../models/model.js";
-import type { Random } from "../random/seeded-random.js";
-import type { ObjectReference } from "./reference.js";
+import type { Operation } from "../models/model.ts";
+import type { Random } from "../random/seeded-random.ts";
+import type { ObjectReference } from "./reference.ts";
 
 /** The shape of a generated history. */
 export interface Shape {

@@ -1,8 +1,8 @@
-import type { Operation } from "../models/model.js";
-import { type Random, seededRandom } from "../random/seeded-random.js";
-import type { Isolation } from "../transactions/isolation.js";
-import type { Comparison } from "./comparison.js";
-import { anomaliesIn, type Step, type TransactionCall, writeTransactions } from "./transactions.js";
+import type { Operation } from "../models/model.ts";
+import { type Random, seededRandom } from "../random/seeded-random.ts";
+import type { Isolation } from "../transactions/isolation.ts";
+import type { Comparison } from "./comparison.ts";
+import { anomaliesIn, type Step, type TransactionCall, writeTransactions } from "./transactions.ts";
 
 type Steps = readonly Step[];
 type WeakLevel = Exclude<Isolation, "strict-serializable">;

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
-import type { Model } from "../models/model.js";
-import type { Random } from "../random/seeded-random.js";
+import type { Model } from "../models/model.ts";
+import type { Random } from "../random/seeded-random.ts";
 
 /**
  * A minimal reference implementation of an object, independent of its model. Used to generate histories that

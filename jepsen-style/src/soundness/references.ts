@@ -1,20 +1,20 @@
-import { type AppendCall, appendModel } from "../models/append.js";
-import { type BankCall, bankModel } from "../models/bank.js";
-import { type CounterCall, counterModel } from "../models/counter.js";
-import { type LockCall, lockModel } from "../models/lock.js";
-import { type MultiRegisterCall, multiRegisterModel } from "../models/multi-register.js";
-import { type MutexCall, mutexModel } from "../models/mutex.js";
-import { permitsModel } from "../models/permits.js";
-import { type QueueCall, queueModel } from "../models/queue.js";
-import { REGISTER_INITIAL, type RegisterCall, registerModel } from "../models/register.js";
-import { type SemaphoreCall, semaphoreModel } from "../models/semaphore.js";
-import { type SetCall, setModel } from "../models/set.js";
-import { CUSTOM_REFERENCES } from "./collections.js";
-import { type Comparison, compareVerdicts, compareWithSearch } from "./comparison.js";
-import { compareExpiring, compareExpiringSweeps } from "./expiring.js";
-import { compareIsolation } from "./isolation.js";
-import type { Reference } from "./reference.js";
-import { compareTransactions } from "./transactions.js";
+import { type AppendCall, appendModel } from "../models/append.ts";
+import { type BankCall, bankModel } from "../models/bank.ts";
+import { type CounterCall, counterModel } from "../models/counter.ts";
+import { type LockCall, lockModel } from "../models/lock.ts";
+import { type MultiRegisterCall, multiRegisterModel } from "../models/multi-register.ts";
+import { type MutexCall, mutexModel } from "../models/mutex.ts";
+import { permitsModel } from "../models/permits.ts";
+import { type QueueCall, queueModel } from "../models/queue.ts";
+import { REGISTER_INITIAL, type RegisterCall, registerModel } from "../models/register.ts";
+import { type SemaphoreCall, semaphoreModel } from "../models/semaphore.ts";
+import { type SetCall, setModel } from "../models/set.ts";
+import { CUSTOM_REFERENCES } from "./collections.ts";
+import { type Comparison, compareVerdicts, compareWithSearch } from "./comparison.ts";
+import { compareExpiring, compareExpiringSweeps } from "./expiring.ts";
+import { compareIsolation } from "./isolation.ts";
+import type { Reference } from "./reference.ts";
+import { compareTransactions } from "./transactions.ts";
 
 /** Registers, with values `null`, `0`, `1` and so on. */
 export const registerReference: Reference<RegisterCall> = {

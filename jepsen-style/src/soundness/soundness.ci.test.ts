@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { volume } from "../../../test/volume.js";
-import { soundnessOf } from "./comparison.js";
-import { COMPARISONS } from "./references.js";
+import { volume } from "../../../test/volume.ts";
+import { soundnessOf } from "./comparison.ts";
+import { COMPARISONS } from "./references.ts";
 
 /** Histories per model. `quorate-jepsen soundness` accepts any number. */
 const HISTORIES = volume(500, 3_000);

@@ -1,3 +1,3 @@
 // Runs these tests with their full number of cases.
-import "./soundness.ci.test.js";
-import "./specialised.ci.test.js";
+import "./soundness.ci.test.ts";
+import "./specialised.ci.test.ts";

@@ -1,12 +1,12 @@
 import { expect, it } from "vitest";
-import { volume } from "../../../test/volume.js";
-import type { RegisterCall } from "../models/register.js";
-import type { SetCall } from "../models/set.js";
-import { seededRandom } from "../random/seeded-random.js";
-import { plainVerdict } from "./algorithms.js";
-import { confuse, generateHistory } from "./generated-history.js";
-import type { Reference } from "./reference.js";
-import { queueReference, registerReference, setReference } from "./references.js";
+import { volume } from "../../../test/volume.ts";
+import type { RegisterCall } from "../models/register.ts";
+import type { SetCall } from "../models/set.ts";
+import { seededRandom } from "../random/seeded-random.ts";
+import { plainVerdict } from "./algorithms.ts";
+import { confuse, generateHistory } from "./generated-history.ts";
+import type { Reference } from "./reference.ts";
+import { queueReference, registerReference, setReference } from "./references.ts";
 
 const HISTORIES = volume(10_000, 100_000);
 

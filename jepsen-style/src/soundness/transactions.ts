@@ -1,13 +1,13 @@
-import { readHistory } from "../history/operations.js";
-import type { Operation } from "../models/model.js";
-import { type Random, seededRandom } from "../random/seeded-random.js";
-import type { Isolation } from "../transactions/isolation.js";
-import { findAnomalies } from "../transactions/list-append.js";
-import { ListLogs } from "../transactions/list-log.js";
-import type { Comparison } from "./comparison.js";
-import { isLinearizableByDefinition } from "./definition.js";
-import { generateHistory, type Shape } from "./generated-history.js";
-import type { ObjectReference } from "./reference.js";
+import { readHistory } from "../history/operations.ts";
+import type { Operation } from "../models/model.ts";
+import { type Random, seededRandom } from "../random/seeded-random.ts";
+import type { Isolation } from "../transactions/isolation.ts";
+import { findAnomalies } from "../transactions/list-append.ts";
+import { ListLogs } from "../transactions/list-log.ts";
+import type { Comparison } from "./comparison.ts";
+import { isLinearizableByDefinition } from "./definition.ts";
+import { generateHistory, type Shape } from "./generated-history.ts";
+import type { ObjectReference } from "./reference.ts";
 
 /** An append, or a read with its result. */
 export type Step = readonly ["append", string, string] | readonly ["r", string, readonly string[]];

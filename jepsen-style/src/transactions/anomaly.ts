@@ -1,4 +1,4 @@
-import type { Transaction } from "./transaction.js";
+import type { Transaction } from "./transaction.ts";
 
 /** Why one transaction of a cycle comes before the next. */
 export type Dependency = "ww" | "wr" | "rw" | "realtime";

@@ -1,4 +1,4 @@
-import type { FinishedGraph } from "./dependency-graph.js";
+import type { FinishedGraph } from "./dependency-graph.ts";
 
 /** An edge from `node` to the next node in a cycle. The last edge leads back to the first node. */
 export interface CycleEdge {

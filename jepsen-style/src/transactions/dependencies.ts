@@ -1,8 +1,8 @@
-import type { Operation } from "../models/model.js";
-import type { Dependency } from "./anomaly.js";
-import { DependencyGraph } from "./dependency-graph.js";
-import { type Element, isRead, type KeyLog, type Read, type Transaction } from "./transaction.js";
-import { UnreadAppends } from "./unread-appends.js";
+import type { Operation } from "../models/model.ts";
+import type { Dependency } from "./anomaly.ts";
+import { DependencyGraph } from "./dependency-graph.ts";
+import { type Element, isRead, type KeyLog, type Read, type Transaction } from "./transaction.ts";
+import { UnreadAppends } from "./unread-appends.ts";
 
 /** The dependency graph of a history. Nodes whose index is at least the transaction count are auxiliary. */
 export interface Dependencies {

@@ -1,4 +1,4 @@
-import type { Dependency } from "./anomaly.js";
+import type { Dependency } from "./anomaly.ts";
 
 /**
  * `unread` is a ww dependency on an append that nobody read. It shortens a path through a read (wr, rw), so

@@ -1,6 +1,6 @@
-import type { Operation } from "../models/model.js";
-import type { Anomaly } from "./anomaly.js";
-import { isRead, type Transaction } from "./transaction.js";
+import type { Operation } from "../models/model.ts";
+import type { Anomaly } from "./anomaly.ts";
+import { isRead, type Transaction } from "./transaction.ts";
 
 /** Finds reads of elements that were never committed, or not in that order. */
 export function* findDirtyReads(operations: readonly Operation<Transaction>[]): Iterable<Anomaly> {

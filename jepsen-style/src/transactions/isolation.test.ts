@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { check, type HistoryEvent } from "../index.js";
-import { ISOLATION_LEVELS, type Isolation, includes } from "./isolation.js";
+import { check, type HistoryEvent } from "../index.ts";
+import { ISOLATION_LEVELS, type Isolation, includes } from "./isolation.ts";
 
 const append = (key: string, element: number) => ["append", key, element];
 const read = (key: string, ...elements: number[]) => ["r", key, elements];

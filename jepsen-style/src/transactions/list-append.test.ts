@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { seededRandom } from "../random/seeded-random.js";
-import { anomaliesIn, generateTransactions, writeTransactions } from "../soundness/transactions.js";
+import { seededRandom } from "../random/seeded-random.ts";
+import { anomaliesIn, generateTransactions, writeTransactions } from "../soundness/transactions.ts";
 
 type Step = readonly ["append", string, number] | readonly ["r", string, readonly number[]];
 

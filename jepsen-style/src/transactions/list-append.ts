@@ -1,14 +1,14 @@
-import type { Operation } from "../models/model.js";
-import type { Anomaly, CycleName, CycleStep, Dependency } from "./anomaly.js";
-import { type CycleEdge, CycleSearch, components } from "./cycles.js";
-import { dependenciesOf, lastSeen, writerAt } from "./dependencies.js";
-import { ALL_DEPENDENCIES, DEPENDENCY_BITS, type FinishedGraph } from "./dependency-graph.js";
-import { findDirtyReads } from "./dirty-reads.js";
-import { type Isolation, includes } from "./isolation.js";
-import type { ListLogs } from "./list-log.js";
-import { findLostUpdate } from "./lost-updates.js";
-import { withoutAdjacentAntiDependencies } from "./nonadjacent.js";
-import { type Element, isRead, type KeyLog, type Transaction } from "./transaction.js";
+import type { Operation } from "../models/model.ts";
+import type { Anomaly, CycleName, CycleStep, Dependency } from "./anomaly.ts";
+import { type CycleEdge, CycleSearch, components } from "./cycles.ts";
+import { dependenciesOf, lastSeen, writerAt } from "./dependencies.ts";
+import { ALL_DEPENDENCIES, DEPENDENCY_BITS, type FinishedGraph } from "./dependency-graph.ts";
+import { findDirtyReads } from "./dirty-reads.ts";
+import { type Isolation, includes } from "./isolation.ts";
+import type { ListLogs } from "./list-log.ts";
+import { findLostUpdate } from "./lost-updates.ts";
+import { withoutAdjacentAntiDependencies } from "./nonadjacent.ts";
+import { type Element, isRead, type KeyLog, type Transaction } from "./transaction.ts";
 
 const { ww, wr, rw, realtime, unread } = DEPENDENCY_BITS;
 

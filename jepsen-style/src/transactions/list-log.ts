@@ -1,9 +1,9 @@
-import { canonical } from "../history/canonical.js";
-import { HistoryError } from "../history/history-error.js";
-import type { Invocation } from "../history/invocation.js";
-import type { Notes } from "../history/notes.js";
-import { list, returnedBy, unknownFunction } from "../history/values.js";
-import type { Anomaly } from "./anomaly.js";
+import { canonical } from "../history/canonical.ts";
+import { HistoryError } from "../history/history-error.ts";
+import type { Invocation } from "../history/invocation.ts";
+import type { Notes } from "../history/notes.ts";
+import { list, returnedBy, unknownFunction } from "../history/values.ts";
+import type { Anomaly } from "./anomaly.ts";
 import {
   type Append,
   describeAround,
@@ -13,7 +13,7 @@ import {
   type Read,
   type Transaction,
   type WholeRead,
-} from "./transaction.js";
+} from "./transaction.ts";
 
 interface GrowingLog extends KeyLog {
   readonly order: Element[];

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { check, Recorder } from "../index.js";
+import { check, Recorder } from "../index.ts";
 
 /** A store of lists that a test can damage. */
 function store() {

@@ -1,6 +1,6 @@
-import type { Operation } from "../models/model.js";
-import type { Anomaly } from "./anomaly.js";
-import type { Isolation } from "./isolation.js";
+import type { Operation } from "../models/model.ts";
+import type { Anomaly } from "./anomaly.ts";
+import type { Isolation } from "./isolation.ts";
 import {
   type Append,
   describeAround,
@@ -8,7 +8,7 @@ import {
   type KeyLog,
   type Transaction,
   type WholeRead,
-} from "./transaction.js";
+} from "./transaction.ts";
 
 /** An append that was acknowledged before the last read of its key began, and that this read lacks. */
 export interface MissingAppend {

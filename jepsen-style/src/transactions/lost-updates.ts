@@ -1,5 +1,5 @@
-import type { Anomaly } from "./anomaly.js";
-import { describeList, isRead, type KeyLog, type Read, type Transaction } from "./transaction.js";
+import type { Anomaly } from "./anomaly.ts";
+import { describeList, isRead, type KeyLog, type Read, type Transaction } from "./transaction.ts";
 
 /**
  * Finds two committed transactions that read the same version of a list and both appended to it. Whichever

@@ -1,4 +1,4 @@
-import { DEPENDENCY_BITS, type FinishedGraph } from "./dependency-graph.js";
+import { DEPENDENCY_BITS, type FinishedGraph } from "./dependency-graph.ts";
 
 /**
  * Builds a graph whose cycles are those of `graph` in which no anti-dependency (rw) directly follows another.

@@ -1,5 +1,5 @@
-import type { DependencyGraph } from "./dependency-graph.js";
-import { isRead, type KeyLog, type Transaction } from "./transaction.js";
+import type { DependencyGraph } from "./dependency-graph.ts";
+import { isRead, type KeyLog, type Transaction } from "./transaction.ts";
 
 /**
  * The committed transactions whose appends to a key were never read. Every transaction that read the whole

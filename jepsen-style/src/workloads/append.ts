@@ -1,7 +1,7 @@
-import { CompareFailed, type Quorate } from "@quorate/sdk";
-import { callsOf } from "./situation.js";
-import type { Workload } from "./workload.js";
-import { clientOf, noSuchFunction } from "./workload-client.js";
+import { CompareFailed, type Quorate } from "#sdk";
+import { callsOf } from "./situation.ts";
+import type { Workload } from "./workload.ts";
+import { clientOf, noSuchFunction } from "./workload-client.ts";
 
 /** The key prefix for this workload. */
 const PREFIX = "/jepsen/append/";

@@ -1,7 +1,7 @@
-import { compare, op, type Quorate } from "@quorate/sdk";
-import { callsOf } from "./situation.js";
-import type { Completion, Workload } from "./workload.js";
-import { clientOf, noSuchFunction } from "./workload-client.js";
+import { compare, op, type Quorate } from "#sdk";
+import { callsOf } from "./situation.ts";
+import type { Completion, Workload } from "./workload.ts";
+import { clientOf, noSuchFunction } from "./workload-client.ts";
 
 /** The key prefix for this workload. Each bank is a directory whose children are the accounts. */
 const PREFIX = "/jepsen/bank/";

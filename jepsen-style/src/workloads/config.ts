@@ -1,7 +1,7 @@
-import { CompareFailed, type Config, type Quorate, type Schemas } from "@quorate/sdk";
-import { situation } from "./situation.js";
-import type { Completion, Workload } from "./workload.js";
-import { clientOf, noSuchFunction } from "./workload-client.js";
+import { CompareFailed, type Config, type Quorate, type Schemas } from "#sdk";
+import { situation } from "./situation.ts";
+import type { Completion, Workload } from "./workload.ts";
+import { clientOf, noSuchFunction } from "./workload-client.ts";
 
 /** The key prefix for this workload. */
 const PREFIX = "/jepsen/config/";

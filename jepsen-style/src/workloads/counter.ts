@@ -1,9 +1,9 @@
-import { OutcomeUnknown, type Quorate } from "@quorate/sdk";
-import { isInterruption, STORE_ODDS } from "../apis/interruptions.js";
-import { putTwice } from "../apis/repeated-put.js";
-import { noted } from "./situation.js";
-import type { Completion, NativeContext, Workload } from "./workload.js";
-import { clientOf, noSuchFunction } from "./workload-client.js";
+import { OutcomeUnknown, type Quorate } from "#sdk";
+import { isInterruption, STORE_ODDS } from "../apis/interruptions.ts";
+import { putTwice } from "../apis/repeated-put.ts";
+import { noted } from "./situation.ts";
+import type { Completion, NativeContext, Workload } from "./workload.ts";
+import { clientOf, noSuchFunction } from "./workload-client.ts";
 
 /** The key prefix for this workload. */
 const PREFIX = "/jepsen/counter/";

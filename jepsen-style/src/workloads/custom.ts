@@ -1,13 +1,13 @@
 import { parse, resolve } from "node:path";
-import { isCallError } from "../apis/call-error.js";
-import { InputError } from "../checks/input-error.js";
-import { choiceOf } from "../checks/model-choice.js";
-import { importUserModule } from "../checks/user-module.js";
-import { attempt, validInvocation } from "../library/attempt.js";
-import type { CustomWorkload } from "../library/custom-workload.js";
-import { recordable } from "../models/not-json.js";
-import { jsonOf } from "../models/outputs.js";
-import type { Workload } from "./workload.js";
+import { isCallError } from "../apis/call-error.ts";
+import { InputError } from "../checks/input-error.ts";
+import { choiceOf } from "../checks/model-choice.ts";
+import { importUserModule } from "../checks/user-module.ts";
+import { attempt, validInvocation } from "../library/attempt.ts";
+import type { CustomWorkload } from "../library/custom-workload.ts";
+import { recordable } from "../models/not-json.ts";
+import { jsonOf } from "../models/outputs.ts";
+import type { Workload } from "./workload.ts";
 
 /** Loads a user's workload, which is named after its file. Throws InputError. */
 export async function importWorkload(path: string): Promise<Workload> {

@@ -1,6 +1,6 @@
-import { clientSideQueue, electionService } from "../apis/etcd-queue-protocols.js";
-import { etcdOwnership } from "./etcd-ownership.js";
-import { ownershipWorkload } from "./ownership.js";
+import { clientSideQueue, electionService } from "../apis/etcd-queue-protocols.ts";
+import { etcdOwnership } from "./etcd-ownership.ts";
+import { ownershipWorkload } from "./ownership.ts";
 
 /** The ownership workload for leader elections. */
 export const electionWorkload = ownershipWorkload({

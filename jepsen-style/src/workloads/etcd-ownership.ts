@@ -1,10 +1,10 @@
-import { ignoreCallError } from "../apis/call-error.js";
-import type { Contender, Granted, QueueProtocol } from "../apis/etcd-queue-protocols.js";
-import type { EtcdSession } from "../apis/etcd-session.js";
-import type { Limits } from "../apis/limits.js";
-import { ACQUIRE_ODDS, ownershipPaths, STALE } from "./ownership.js";
-import type { CallContext, Completion, EtcdPerform } from "./workload.js";
-import { clientOf, noSuchFunction } from "./workload-client.js";
+import { ignoreCallError } from "../apis/call-error.ts";
+import type { Contender, Granted, QueueProtocol } from "../apis/etcd-queue-protocols.ts";
+import type { EtcdSession } from "../apis/etcd-session.ts";
+import type { Limits } from "../apis/limits.ts";
+import { ACQUIRE_ODDS, ownershipPaths, STALE } from "./ownership.ts";
+import type { CallContext, Completion, EtcdPerform } from "./workload.ts";
+import { clientOf, noSuchFunction } from "./workload-client.ts";
 
 /** Probability that a client chooses a new lock protocol before an acquisition. */
 const SWITCH_SHARE = 0.25;

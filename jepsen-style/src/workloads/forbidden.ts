@@ -1,7 +1,7 @@
-import type { Quorate } from "@quorate/sdk";
-import { callsOf } from "./situation.js";
-import type { OpenAs, Workload } from "./workload.js";
-import { clientOf, noSuchFunction } from "./workload-client.js";
+import type { Quorate } from "#sdk";
+import { callsOf } from "./situation.ts";
+import type { OpenAs, Workload } from "./workload.ts";
+import { clientOf, noSuchFunction } from "./workload-client.ts";
 
 /** The clients of workloads may do everything below this path, and nothing elsewhere. */
 export const OWN_PATH = "/jepsen";

@@ -8,9 +8,9 @@ import {
   QuorateError,
   SessionExpired,
   Unauthenticated,
-} from "@quorate/sdk";
-import { forbiddenWorkload } from "./forbidden.js";
-import type { OpenAs, Workload } from "./workload.js";
+} from "#sdk";
+import { forbiddenWorkload } from "./forbidden.ts";
+import type { OpenAs, Workload } from "./workload.ts";
 
 /** The retry interval while waiting for a request to start being rejected, in milliseconds. */
 const RETRY_MS = 50;

@@ -1,7 +1,7 @@
-import type { Store, Write } from "../apis/store.js";
-import { noted } from "./situation.js";
-import type { Workload } from "./workload.js";
-import { noSuchFunction, storeClients } from "./workload-client.js";
+import type { Store, Write } from "../apis/store.ts";
+import { noted } from "./situation.ts";
+import type { Workload } from "./workload.ts";
+import { noSuchFunction, storeClients } from "./workload-client.ts";
 
 /** The key prefix for this workload. */
 const PREFIX = "/jepsen/lease/";

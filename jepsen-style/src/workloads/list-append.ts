@@ -1,8 +1,8 @@
-import type { Limits } from "../apis/limits.js";
-import type { Store } from "../apis/store.js";
-import { situation } from "./situation.js";
-import type { Completion, Workload } from "./workload.js";
-import { noSuchFunction, storeClients } from "./workload-client.js";
+import type { Limits } from "../apis/limits.ts";
+import type { Store } from "../apis/store.ts";
+import { situation } from "./situation.ts";
+import type { Completion, Workload } from "./workload.ts";
+import { noSuchFunction, storeClients } from "./workload-client.ts";
 
 /** The key prefix for this workload. Each list is stored in one key as a JSON array. */
 const PREFIX = "/jepsen/list/";

@@ -1,7 +1,7 @@
-import { compare, op, type Quorate } from "@quorate/sdk";
-import { callsOf } from "./situation.js";
-import type { Workload } from "./workload.js";
-import { clientOf } from "./workload-client.js";
+import { compare, op, type Quorate } from "#sdk";
+import { callsOf } from "./situation.ts";
+import type { Workload } from "./workload.ts";
+import { clientOf } from "./workload-client.ts";
 
 const PREFIX = "/jepsen/order";
 const SMALL_BURST = 20;

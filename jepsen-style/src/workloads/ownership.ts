@@ -1,10 +1,10 @@
-import { Fenced, type Ownership, type Quorate } from "@quorate/sdk";
-import type { Odds } from "../apis/interruptions.js";
-import type { Limits } from "../apis/limits.js";
-import type { ModelChoice } from "../checks/model-choice.js";
-import { callsOf, noted } from "./situation.js";
-import type { EtcdPerform, Situation, Workload } from "./workload.js";
-import { clientOf, noSuchFunction } from "./workload-client.js";
+import { Fenced, type Ownership, type Quorate } from "#sdk";
+import type { Odds } from "../apis/interruptions.ts";
+import type { Limits } from "../apis/limits.ts";
+import type { ModelChoice } from "../checks/model-choice.ts";
+import { callsOf, noted } from "./situation.ts";
+import type { EtcdPerform, Situation, Workload } from "./workload.ts";
+import { clientOf, noSuchFunction } from "./workload-client.ts";
 
 /** How often an owner writes before releasing, on average. */
 const WRITES_PER_HOLD = 4;

@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
-import { DeadlineExceeded, type Partition, type Quorate } from "@quorate/sdk";
-import { type AcquireLimits, type Owned, ownershipWorkload } from "./ownership.js";
+import { DeadlineExceeded, type Partition, type Quorate } from "#sdk";
+import { type AcquireLimits, type Owned, ownershipWorkload } from "./ownership.ts";
 
 /**
  * How long a group's membership must be stable before its partition is reassigned, in milliseconds. It is

@@ -1,11 +1,11 @@
-import { KVService } from "@quorate/proto";
-import { blame } from "../apis/interruptions.js";
-import type { Limits } from "../apis/limits.js";
-import type { Store } from "../apis/store.js";
-import type { Random } from "../random/seeded-random.js";
-import { callsOf, situation } from "./situation.js";
-import type { Completion, Generator, Invoke, NativePerform, Workload } from "./workload.js";
-import { clientOf, noSuchFunction, storeClients } from "./workload-client.js";
+import { KVService } from "#proto";
+import { blame } from "../apis/interruptions.ts";
+import type { Limits } from "../apis/limits.ts";
+import type { Store } from "../apis/store.ts";
+import type { Random } from "../random/seeded-random.ts";
+import { callsOf, situation } from "./situation.ts";
+import type { Completion, Generator, Invoke, NativePerform, Workload } from "./workload.ts";
+import { clientOf, noSuchFunction, storeClients } from "./workload-client.ts";
 
 /** The key prefix for this workload. */
 const PREFIX = "/jepsen/register/";

@@ -1,6 +1,6 @@
-import { compare, Fenced, op, PermissionDenied, type Quorate } from "@quorate/sdk";
-import { FORBIDDEN, forbiddenWorkload } from "./forbidden.js";
-import type { Workload } from "./workload.js";
+import { compare, Fenced, op, PermissionDenied, type Quorate } from "#sdk";
+import { FORBIDDEN, forbiddenWorkload } from "./forbidden.ts";
+import type { Workload } from "./workload.ts";
 
 const { strange, unreadable, unlisted } = FORBIDDEN;
 

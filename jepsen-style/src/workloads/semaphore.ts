@@ -1,4 +1,4 @@
-import { ownershipWorkload } from "./ownership.js";
+import { ownershipWorkload } from "./ownership.ts";
 
 /** The number of permits per semaphore: more than one, but fewer than the clients. */
 const PERMITS = 2;

@@ -1,7 +1,7 @@
-import type { Quorate } from "@quorate/sdk";
-import { callsOf, situation } from "./situation.js";
-import type { Workload } from "./workload.js";
-import { clientOf, noSuchFunction } from "./workload-client.js";
+import type { Quorate } from "#sdk";
+import { callsOf, situation } from "./situation.ts";
+import type { Workload } from "./workload.ts";
+import { clientOf, noSuchFunction } from "./workload-client.ts";
 
 /** The key prefix for this workload. Each set is a directory whose children are the elements. */
 const PREFIX = "/jepsen/set/";

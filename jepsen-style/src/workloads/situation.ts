@@ -1,4 +1,4 @@
-import type { Completion, Invoke, Situation } from "./workload.js";
+import type { Completion, Invoke, Situation } from "./workload.ts";
 
 type Success = Extract<Completion, { readonly type: "ok" }>;
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import type { Change, Store } from "../apis/store.js";
-import { performOnSubtree } from "./subtree.js";
+import type { Change, Store } from "../apis/store.ts";
+import { performOnSubtree } from "./subtree.ts";
 
 const ROOT = "/jepsen/subtree/x";
 

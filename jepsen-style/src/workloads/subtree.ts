@@ -1,11 +1,11 @@
-import { ignoreCallError } from "../apis/call-error.js";
-import { countDown, type Limits } from "../apis/limits.js";
-import type { Condition, Store, Write } from "../apis/store.js";
-import type { Random } from "../random/seeded-random.js";
-import { pairOf } from "./register.js";
-import { callsOf } from "./situation.js";
-import type { Completion, Generator, Invoke, Workload } from "./workload.js";
-import { noSuchFunction, storeClients } from "./workload-client.js";
+import { ignoreCallError } from "../apis/call-error.ts";
+import { countDown, type Limits } from "../apis/limits.ts";
+import type { Condition, Store, Write } from "../apis/store.ts";
+import type { Random } from "../random/seeded-random.ts";
+import { pairOf } from "./register.ts";
+import { callsOf } from "./situation.ts";
+import type { Completion, Generator, Invoke, Workload } from "./workload.ts";
+import { noSuchFunction, storeClients } from "./workload-client.ts";
 
 /** The key prefix for this workload. */
 const PREFIX = "/jepsen/subtree/";

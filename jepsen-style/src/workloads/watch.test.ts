@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import type { EtcdSession } from "../apis/etcd-session.js";
-import { Interruptions } from "../apis/interruptions.js";
-import type { Store } from "../apis/store.js";
-import { seededRandom } from "../random/seeded-random.js";
-import { watchWorkload } from "./watch.js";
+import type { EtcdSession } from "../apis/etcd-session.ts";
+import { Interruptions } from "../apis/interruptions.ts";
+import type { Store } from "../apis/store.ts";
+import { seededRandom } from "../random/seeded-random.ts";
+import { watchWorkload } from "./watch.ts";
 
 test.each([
   [[2, 3], { type: "ok", value: [["r", "k", [1, 2, 3]]] }],

@@ -1,8 +1,8 @@
-import type { Limits } from "../apis/limits.js";
-import type { Change, Store } from "../apis/store.js";
-import { noted } from "./situation.js";
-import type { Completion, Workload } from "./workload.js";
-import { noSuchFunction, storeClients } from "./workload-client.js";
+import type { Limits } from "../apis/limits.ts";
+import type { Change, Store } from "../apis/store.ts";
+import { noted } from "./situation.ts";
+import type { Completion, Workload } from "./workload.ts";
+import { noSuchFunction, storeClients } from "./workload-client.ts";
 
 /** The key prefix for this workload. */
 const PREFIX = "/jepsen/watch/";

@@ -1,9 +1,9 @@
-import { isCallError } from "../apis/call-error.js";
-import { interrupted, isInterruption } from "../apis/interruptions.js";
-import type { Limits } from "../apis/limits.js";
-import { nativeStore } from "../apis/native-store.js";
-import type { Store } from "../apis/store.js";
-import type { CallContext, Completion, EtcdPerform, Invoke, NativePerform } from "./workload.js";
+import { isCallError } from "../apis/call-error.ts";
+import { interrupted, isInterruption } from "../apis/interruptions.ts";
+import type { Limits } from "../apis/limits.ts";
+import { nativeStore } from "../apis/native-store.ts";
+import type { Store } from "../apis/store.ts";
+import type { CallContext, Completion, EtcdPerform, Invoke, NativePerform } from "./workload.ts";
 
 /**
  * Performs one operation; rejects with the API's error if it did not succeed. Calls `onWait` when it starts

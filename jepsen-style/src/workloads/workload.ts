@@ -1,9 +1,9 @@
-import type { Quorate } from "@quorate/sdk";
-import type { EtcdSession } from "../apis/etcd-session.js";
-import type { GrpcConnection } from "../apis/grpc-connection.js";
-import type { Interruptions } from "../apis/interruptions.js";
-import type { ModelChoice } from "../checks/model-choice.js";
-import type { Random } from "../random/seeded-random.js";
+import type { Quorate } from "#sdk";
+import type { EtcdSession } from "../apis/etcd-session.ts";
+import type { GrpcConnection } from "../apis/grpc-connection.ts";
+import type { Interruptions } from "../apis/interruptions.ts";
+import type { ModelChoice } from "../checks/model-choice.ts";
+import type { Random } from "../random/seeded-random.ts";
 
 /** An operation to invoke, as recorded in the history. */
 export interface Invoke {

@@ -1,10 +1,10 @@
-import { DeadlineExceeded, type ListOptions, type LockOptions, type Quorate } from "@quorate/sdk";
 import { describe, expect, test } from "vitest";
-import { Interruptions } from "../apis/interruptions.js";
-import { seededRandom } from "../random/seeded-random.js";
-import { lockWorkload } from "./lock.js";
-import { setWorkload } from "./set.js";
-import { WORKLOADS } from "./workloads.js";
+import { DeadlineExceeded, type ListOptions, type LockOptions, type Quorate } from "#sdk";
+import { Interruptions } from "../apis/interruptions.ts";
+import { seededRandom } from "../random/seeded-random.ts";
+import { lockWorkload } from "./lock.ts";
+import { setWorkload } from "./set.ts";
+import { WORKLOADS } from "./workloads.ts";
 
 describe.each(WORKLOADS)("the $name workload", ({ generator, functions, finalGenerator }) => {
   test("a workload generates all its required functions, deterministically for a seed", () => {

@@ -1,22 +1,22 @@
-import { appendWorkload } from "./append.js";
-import { bankWorkload } from "./bank.js";
-import { configWorkload } from "./config.js";
-import { counterWorkload } from "./counter.js";
-import { electionWorkload } from "./election.js";
-import { guestsWorkload } from "./guests.js";
-import { leaseWorkload } from "./lease.js";
-import { listAppendWorkload } from "./list-append.js";
-import { lockWorkload } from "./lock.js";
-import { orderWorkload } from "./order.js";
-import { partitionWorkload } from "./partition.js";
-import { queueWorkload } from "./queue.js";
-import { registerWorkload } from "./register.js";
-import { rightsWorkload } from "./rights.js";
-import { semaphoreWorkload } from "./semaphore.js";
-import { setWorkload } from "./set.js";
-import { subtreeWorkload } from "./subtree.js";
-import { watchWorkload } from "./watch.js";
-import type { Workload } from "./workload.js";
+import { appendWorkload } from "./append.ts";
+import { bankWorkload } from "./bank.ts";
+import { configWorkload } from "./config.ts";
+import { counterWorkload } from "./counter.ts";
+import { electionWorkload } from "./election.ts";
+import { guestsWorkload } from "./guests.ts";
+import { leaseWorkload } from "./lease.ts";
+import { listAppendWorkload } from "./list-append.ts";
+import { lockWorkload } from "./lock.ts";
+import { orderWorkload } from "./order.ts";
+import { partitionWorkload } from "./partition.ts";
+import { queueWorkload } from "./queue.ts";
+import { registerWorkload } from "./register.ts";
+import { rightsWorkload } from "./rights.ts";
+import { semaphoreWorkload } from "./semaphore.ts";
+import { setWorkload } from "./set.ts";
+import { subtreeWorkload } from "./subtree.ts";
+import { watchWorkload } from "./watch.ts";
+import type { Workload } from "./workload.ts";
 
 /** Every workload. */
 export const WORKLOADS: readonly Workload[] = [

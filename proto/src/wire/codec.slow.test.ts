@@ -7,9 +7,9 @@ import {
   toBinary,
 } from "@bufbuild/protobuf";
 import { FeatureSet_FieldPresence } from "@bufbuild/protobuf/wkt";
-import * as proto from "@quorate/proto";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import * as proto from "#proto";
 
 const { codecOf } = proto;
 const plain = { noNullPrototype: true } as const;

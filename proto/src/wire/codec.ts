@@ -1,9 +1,9 @@
 import { type DescMessage, fromBinary, type Message, type MessageShape, toBinary } from "@bufbuild/protobuf";
-import { wireFunctions } from "../gen/wire-functions.js";
-import type { WireFunctions } from "./functions.js";
-import { WireReader } from "./reader.js";
-import { WireWriter } from "./writer.js";
-import type { Written } from "./written.js";
+import { wireFunctions } from "../gen/wire-functions.ts";
+import type { WireFunctions } from "./functions.ts";
+import { WireReader } from "./reader.ts";
+import { WireWriter } from "./writer.ts";
+import type { Written } from "./written.ts";
 
 /** Encodes and decodes messages of one type. */
 export interface Codec<Shape extends Message> {

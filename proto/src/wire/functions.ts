@@ -1,6 +1,6 @@
 import type { Message } from "@bufbuild/protobuf";
-import type { WireReader } from "./reader.js";
-import type { WireWriter } from "./writer.js";
+import type { WireReader } from "./reader.ts";
+import type { WireWriter } from "./writer.ts";
 
 /** The generated functions of a message type. */
 export interface WireFunctions {

@@ -1,4 +1,4 @@
-import { Unusual } from "./unusual.js";
+import { Unusual } from "./unusual.ts";
 
 /** The replacement character that decoding substitutes for invalid UTF-8. */
 const REPLACEMENT = "\uFFFD";

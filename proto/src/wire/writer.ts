@@ -1,6 +1,6 @@
 import type { UnknownField } from "@bufbuild/protobuf";
-import { Unusual } from "./unusual.js";
-import type { Written } from "./written.js";
+import { Unusual } from "./unusual.ts";
+import type { Written } from "./written.ts";
 
 /** Initial size of the buffer, in bytes. */
 const INITIAL_BUFFER_BYTES = 65_536;

@@ -8,6 +8,9 @@ export type Written<Field> =
       ? number
       : Field extends Uint8Array
         ? string
-        : Field extends object
-          ? { [Name in keyof Field]: Written<Field[Name]> }
-          : never);
+        : // The type of an unknown enum value is both a number and an object.
+          Field extends number
+          ? never
+          : Field extends object
+            ? { [Name in keyof Field]: Written<Field[Name]> }
+            : never);

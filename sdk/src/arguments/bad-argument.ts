@@ -1,5 +1,5 @@
-import { InvalidArgument, QuorateError, TooLarge } from "../errors/quorate-error.js";
-import { shown } from "./shown.js";
+import { InvalidArgument, QuorateError, TooLarge } from "../errors/quorate-error.ts";
+import { shown } from "./shown.ts";
 
 /**
  * The longest argument location that a message shows in full. Locations in nested transactions can be long.

@@ -1,7 +1,7 @@
-import { BadArgument } from "./bad-argument.js";
-import type { OptionReader } from "./option-reader.js";
-import { type Reader, readAt } from "./readers.js";
-import { shown } from "./shown.js";
+import { BadArgument } from "./bad-argument.ts";
+import type { OptionReader } from "./option-reader.ts";
+import { type Reader, readAt } from "./readers.ts";
+import { shown } from "./shown.ts";
 
 /** An argument's name, and the reader that validates it. */
 export interface Argument<T> {

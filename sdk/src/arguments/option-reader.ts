@@ -1,7 +1,7 @@
-import { Handle } from "../process/handle.js";
-import { BadArgument, unexpected } from "./bad-argument.js";
-import { type Reader, readAt } from "./readers.js";
-import { unknownOption } from "./unknown-option.js";
+import { Handle } from "../process/handle.ts";
+import { BadArgument, unexpected } from "./bad-argument.ts";
+import { type Reader, readAt } from "./readers.ts";
+import { unknownOption } from "./unknown-option.ts";
 
 /** A validator for each option. Omitting one, even for an optional option, is a compile error. */
 export type OptionReaders<Options> = { readonly [Name in keyof Options]-?: Reader<Options[Name]> };

@@ -1,8 +1,8 @@
-import type { CallOptions } from "../process/call-options.js";
-import { BadArgument } from "./bad-argument.js";
-import { argument } from "./call.js";
-import { optionsOf } from "./option-reader.js";
-import { abortSignal, absolutePath, bytesOrText, callable, type Reader, timeout } from "./readers.js";
+import type { CallOptions } from "../process/call-options.ts";
+import { BadArgument } from "./bad-argument.ts";
+import { argument } from "./call.ts";
+import { optionsOf } from "./option-reader.ts";
+import { abortSignal, absolutePath, bytesOrText, callable, type Reader, timeout } from "./readers.ts";
 
 // Parameters shared by several modules. Each module defines its other parameters in its own `arguments.ts`.
 

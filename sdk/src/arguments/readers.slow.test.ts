@@ -1,10 +1,10 @@
 import { runInNewContext } from "node:vm";
 import { describe, expect, it } from "vitest";
-import { clientCalls, connectCall } from "../client/arguments.js";
-import { connect } from "../client/connect.js";
-import { compare } from "../kv/compare.js";
-import { op } from "../kv/op.js";
-import { Handle } from "../process/handle.js";
+import { clientCalls, connectCall } from "../client/arguments.ts";
+import { connect } from "../client/connect.ts";
+import { compare } from "../kv/compare.ts";
+import { op } from "../kv/op.ts";
+import { Handle } from "../process/handle.ts";
 
 const { put, get, list, txn, lock, until, watch, leaseStatus } = clientCalls;
 

@@ -1,9 +1,9 @@
 import { types } from "node:util";
-import { bounds } from "../bounds.js";
-import { throwUncaught } from "../process/uncaught.js";
-import { inCurrentContext } from "../process/work-context.js";
-import { BadArgument, badArgumentOf, unexpected } from "./bad-argument.js";
-import { isClass, shown } from "./shown.js";
+import { bounds } from "../bounds.ts";
+import { throwUncaught } from "../process/uncaught.ts";
+import { inCurrentContext } from "../process/work-context.ts";
+import { BadArgument, badArgumentOf, unexpected } from "./bad-argument.ts";
+import { isClass, shown } from "./shown.ts";
 
 /**
  * Validates an argument and returns its value, copied if the caller could modify it. Throws a BadArgument.

@@ -1,5 +1,5 @@
 import { nearest } from "#common/nearest";
-import { BadArgument } from "./bad-argument.js";
+import { BadArgument } from "./bad-argument.ts";
 
 /** The longest name that a message shows in full, in UTF-16 units. */
 const NAME_UNITS_MAX = 64;

@@ -1,7 +1,7 @@
-import { BadArgument } from "../arguments/bad-argument.js";
-import { argument, call, options } from "../arguments/call.js";
-import { fieldsOf, optionsOf } from "../arguments/option-reader.js";
-import { callOptions } from "../arguments/parameters.js";
+import { BadArgument } from "../arguments/bad-argument.ts";
+import { argument, call, options } from "../arguments/call.ts";
+import { fieldsOf, optionsOf } from "../arguments/option-reader.ts";
+import { callOptions } from "../arguments/parameters.ts";
 import {
   absolutePath,
   flag,
@@ -13,8 +13,8 @@ import {
   type Reader,
   textValue,
   wholeNumber,
-} from "../arguments/readers.js";
-import { bounds } from "../bounds.js";
+} from "../arguments/readers.ts";
+import { bounds } from "../bounds.ts";
 import type {
   CheckOptions,
   EnableOptions,
@@ -27,7 +27,7 @@ import type {
   SetPasswordOptions,
   TokenOptions,
   UserOptions,
-} from "./auth.js";
+} from "./auth.ts";
 
 /**
  * Validates a token, and removes the whitespace that a file has around it. Tokens are sent in a header, so a

@@ -7,15 +7,15 @@ import {
   type Rule as RuleMessage,
   type Token as TokenMessage,
   Right as WireRight,
-} from "@quorate/proto";
-import type { UnaryRunner } from "../calls/unary-runner.js";
-import { traffic } from "../connection/traffic.js";
-import { Internal } from "../errors/quorate-error.js";
-import { wirePath } from "../kv/request.js";
-import type { CallOptions } from "../process/call-options.js";
-import { authCalls } from "./arguments.js";
-import type { Auth, Decision, Identity, Right, RoleRule, SavedAuth, Token, User, UserRole } from "./auth.js";
-import { loginCall } from "./password-login.js";
+} from "#proto";
+import type { UnaryRunner } from "../calls/unary-runner.ts";
+import { traffic } from "../connection/traffic.ts";
+import { Internal } from "../errors/quorate-error.ts";
+import { wirePath } from "../kv/request.ts";
+import type { CallOptions } from "../process/call-options.ts";
+import { authCalls } from "./arguments.ts";
+import type { Auth, Decision, Identity, Right, RoleRule, SavedAuth, Token, User, UserRole } from "./auth.ts";
+import { loginCall } from "./password-login.ts";
 
 const service = grpcServiceDefinition(AuthService);
 

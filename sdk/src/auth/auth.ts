@@ -1,4 +1,4 @@
-import type { CallOptions } from "../process/call-options.js";
+import type { CallOptions } from "../process/call-options.ts";
 
 /**
  * A permission that a rule allows or denies. `list`: list keys. `read`: read current and past values; implies

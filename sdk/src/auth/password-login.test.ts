@@ -1,8 +1,8 @@
 import { setImmediate } from "node:timers/promises";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { bounds } from "../bounds.js";
-import { Unavailable } from "../errors/quorate-error.js";
-import { type GivenToken, PasswordLogin } from "./password-login.js";
+import { bounds } from "../bounds.ts";
+import { Unavailable } from "../errors/quorate-error.ts";
+import { type GivenToken, PasswordLogin } from "./password-login.ts";
 
 let asked: { resolve: (given: GivenToken) => void; reject: (error: Error) => void }[];
 let login: PasswordLogin;

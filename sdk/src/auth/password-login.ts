@@ -1,10 +1,10 @@
-import { AuthService, grpcServiceDefinition, type LoginRequest, type LoginResponse } from "@quorate/proto";
-import { bounds } from "../bounds.js";
-import { type UnaryCall, UnaryRunner } from "../calls/unary-runner.js";
-import type { Connections } from "../connection/connections.js";
-import { traffic } from "../connection/traffic.js";
-import type { TokenSource } from "../endpoints/bearer.js";
-import type { ClientOptions } from "../options/options.js";
+import { AuthService, grpcServiceDefinition, type LoginRequest, type LoginResponse } from "#proto";
+import { bounds } from "../bounds.ts";
+import { type UnaryCall, UnaryRunner } from "../calls/unary-runner.ts";
+import type { Connections } from "../connection/connections.ts";
+import { traffic } from "../connection/traffic.ts";
+import type { TokenSource } from "../endpoints/bearer.ts";
+import type { ClientOptions } from "../options/options.ts";
 
 /** A token obtained with a password. */
 export interface GivenToken {

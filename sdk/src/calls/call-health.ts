@@ -1,8 +1,8 @@
-import type { Connection } from "../connection/connection.js";
-import { ConnectionHealth } from "../connection/connection-health.js";
-import type { Connections } from "../connection/connections.js";
-import { mostUrgent, type Waiter } from "../endpoints/waits.js";
-import type { QuorateError } from "../errors/quorate-error.js";
+import type { Connection } from "../connection/connection.ts";
+import { ConnectionHealth } from "../connection/connection-health.ts";
+import type { Connections } from "../connection/connections.ts";
+import { mostUrgent, type Waiter } from "../endpoints/waits.ts";
+import type { QuorateError } from "../errors/quorate-error.ts";
 
 type FailureListener = (failure: QuorateError) => void;
 

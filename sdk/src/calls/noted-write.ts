@@ -1,6 +1,6 @@
-import type { TxnOperationResult } from "@quorate/proto";
-import type { WatchStarts } from "../connection/watch-starts.js";
-import { isMutation, type OperationRequest, type OperationResponse } from "./operation.js";
+import type { TxnOperationResult } from "#proto";
+import type { WatchStarts } from "../connection/watch-starts.ts";
+import { isMutation, type OperationRequest, type OperationResponse } from "./operation.ts";
 
 interface Runner<Options> {
   run<T>(

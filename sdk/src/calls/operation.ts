@@ -5,18 +5,18 @@ import {
   type OperationResult,
   type TxnOperation,
   type TxnRequest,
-} from "@quorate/proto";
-import { bounds } from "../bounds.js";
-import { callName } from "../errors/call-name.js";
+} from "#proto";
+import { bounds } from "../bounds.ts";
+import { callName } from "../errors/call-name.ts";
 import {
   Internal,
   type MutationId,
   OutcomeUnknown,
   type QuorateError,
   TooLarge,
-} from "../errors/quorate-error.js";
-import { errorOfWire } from "../errors/wire-error.js";
-import type { CallOptions } from "../process/call-options.js";
+} from "../errors/quorate-error.ts";
+import { errorOfWire } from "../errors/wire-error.ts";
+import type { CallOptions } from "../process/call-options.ts";
 
 /** A request for a single operation of any type. */
 export type OperationRequest = Exclude<Operation["operation"], { case: undefined }>;

@@ -1,5 +1,5 @@
-import type { TraceContext } from "@quorate/proto";
-import { processWide } from "../process/process-wide.js";
+import type { TraceContext } from "#proto";
+import { processWide } from "../process/process-wide.ts";
 
 /** Returns the caller's active trace span, if any. */
 type TraceSource = () => TraceContext | undefined;

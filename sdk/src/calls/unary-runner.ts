@@ -1,15 +1,15 @@
 import type { Message } from "@bufbuild/protobuf";
-import { type GrpcMethod, grpcServiceDefinition, KVService, LeaseService } from "@quorate/proto";
-import { bounds } from "../bounds.js";
-import type { Connections } from "../connection/connections.js";
-import { traffic } from "../connection/traffic.js";
-import type { EndpointOrder } from "../endpoints/endpoint-pool.js";
-import { withCallers } from "../errors/callers.js";
-import { Closed, type QuorateError } from "../errors/quorate-error.js";
-import type { ClientOptions } from "../options/options.js";
-import type { CallOptions } from "../process/call-options.js";
-import { type AttemptParts, type BoundCallOptions, CallAttempts, type UnaryCall } from "./call-attempts.js";
-import { runNoted } from "./noted-write.js";
+import { type GrpcMethod, grpcServiceDefinition, KVService, LeaseService } from "#proto";
+import { bounds } from "../bounds.ts";
+import type { Connections } from "../connection/connections.ts";
+import { traffic } from "../connection/traffic.ts";
+import type { EndpointOrder } from "../endpoints/endpoint-pool.ts";
+import { withCallers } from "../errors/callers.ts";
+import { Closed, type QuorateError } from "../errors/quorate-error.ts";
+import type { ClientOptions } from "../options/options.ts";
+import type { CallOptions } from "../process/call-options.ts";
+import { type AttemptParts, type BoundCallOptions, CallAttempts, type UnaryCall } from "./call-attempts.ts";
+import { runNoted } from "./noted-write.ts";
 import {
   checkedBytes,
   converted,
@@ -19,9 +19,9 @@ import {
   type OperationRequest,
   type OperationResponse,
   type OperationRunner,
-} from "./operation.js";
-import { ResponseStream } from "./response-stream.js";
-import type { sendUnary } from "./unary-attempt.js";
+} from "./operation.ts";
+import { ResponseStream } from "./response-stream.ts";
+import type { sendUnary } from "./unary-attempt.ts";
 
 export type { UnaryCall };
 

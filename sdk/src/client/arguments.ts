@@ -1,6 +1,6 @@
-import { argument, call, options } from "../arguments/call.js";
-import { fieldsOf, optionsOf } from "../arguments/option-reader.js";
-import { callOptions, key, path, queueKey, value, work } from "../arguments/parameters.js";
+import { argument, call, options } from "../arguments/call.ts";
+import { fieldsOf, optionsOf } from "../arguments/option-reader.ts";
+import { callOptions, key, path, queueKey, value, work } from "../arguments/parameters.ts";
 import {
   duration,
   flag,
@@ -14,14 +14,14 @@ import {
   syncCallable,
   textValue,
   upTo,
-} from "../arguments/readers.js";
-import { bounds } from "../bounds.js";
-import { raiseRevisionOptions } from "../cluster/arguments.js";
-import type { AuditOptions } from "../cluster/audit-page.js";
-import type { LogLevel } from "../cluster/cluster.js";
-import { importBatch } from "../cluster/import-batch.js";
-import type { SurveyOptions } from "../cluster/surveyed-member.js";
-import type { MutationId } from "../errors/quorate-error.js";
+} from "../arguments/readers.ts";
+import { bounds } from "../bounds.ts";
+import { raiseRevisionOptions } from "../cluster/arguments.ts";
+import type { AuditOptions } from "../cluster/audit-page.ts";
+import type { LogLevel } from "../cluster/cluster.ts";
+import { importBatch } from "../cluster/import-batch.ts";
+import type { SurveyOptions } from "../cluster/surveyed-member.ts";
+import type { MutationId } from "../errors/quorate-error.ts";
 import {
   deleteOptions,
   fence,
@@ -31,17 +31,17 @@ import {
   mutationOptions,
   putOptions,
   walkOptions,
-} from "../kv/option-readers.js";
-import { txnCall } from "../kv/txn-reader.js";
-import { leaseId, leaseStatusOptions, savedLease, saveLeasesOptions } from "../lease/arguments.js";
-import { parties } from "../recipes/barriers/arguments.js";
-import type { Condition } from "../recipes/barriers/until.js";
-import { cacheOptions } from "../recipes/cache/arguments.js";
-import { configOptions } from "../recipes/config/arguments.js";
-import { schemas } from "../recipes/config/schema-reader.js";
-import { discoverOptions, registerOptions } from "../recipes/discovery/arguments.js";
-import { observeOptions } from "../recipes/election/arguments.js";
-import { detachedLock, detachedLockId, distinctKeys, keyOrKeys } from "../recipes/locks/arguments.js";
+} from "../kv/option-readers.ts";
+import { txnCall } from "../kv/txn-reader.ts";
+import { leaseId, leaseStatusOptions, savedLease, saveLeasesOptions } from "../lease/arguments.ts";
+import { parties } from "../recipes/barriers/arguments.ts";
+import type { Condition } from "../recipes/barriers/until.ts";
+import { cacheOptions } from "../recipes/cache/arguments.ts";
+import { configOptions } from "../recipes/config/arguments.ts";
+import { schemas } from "../recipes/config/schema-reader.ts";
+import { discoverOptions, registerOptions } from "../recipes/discovery/arguments.ts";
+import { observeOptions } from "../recipes/election/arguments.ts";
+import { detachedLock, detachedLockId, distinctKeys, keyOrKeys } from "../recipes/locks/arguments.ts";
 import {
   acquireOptions,
   campaignOptions,
@@ -50,14 +50,14 @@ import {
   releaseRequestOptions,
   runLockedOptions,
   runOptions,
-} from "../recipes/ownership/arguments.js";
-import { partitionsOptions } from "../recipes/partitions/arguments.js";
-import { queueOptions } from "../recipes/queues/arguments.js";
-import { cronOptions, cronPattern } from "../recipes/schedule/arguments.js";
-import { idOptions } from "../recipes/stm/arguments.js";
-import { listNamesOptions } from "../space/arguments.js";
-import { watchOptions } from "../watch/arguments.js";
-import { connectOptions, endpoints, oneEndpoint } from "./connect-readers.js";
+} from "../recipes/ownership/arguments.ts";
+import { partitionsOptions } from "../recipes/partitions/arguments.ts";
+import { queueOptions } from "../recipes/queues/arguments.ts";
+import { cronOptions, cronPattern } from "../recipes/schedule/arguments.ts";
+import { idOptions } from "../recipes/stm/arguments.ts";
+import { listNamesOptions } from "../space/arguments.ts";
+import { watchOptions } from "../watch/arguments.ts";
+import { connectOptions, endpoints, oneEndpoint } from "./connect-readers.ts";
 
 const member = argument("member", nonEmptyText);
 const peerAddress = argument("peerAddress", nonEmptyText);

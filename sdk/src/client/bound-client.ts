@@ -1,17 +1,17 @@
-import type { ErrorBoundary } from "../errors/error-boundary.js";
-import { gaveUp } from "../errors/give-up.js";
-import type { QuorateError } from "../errors/quorate-error.js";
-import { KvClient } from "../kv/kv-client.js";
-import type { ListOptions, MutationOptions, PutOptions } from "../kv/options.js";
-import type { Listing, PutOutcome, TxnOutcome } from "../kv/outcome.js";
-import type { RecipeTxn } from "../kv/txn.js";
-import type { ConnectionState } from "../options/options.js";
-import type { Departures } from "../process/departures.js";
-import type { ContenderReader, SessionClient } from "../recipes/ownership/queue-client.js";
-import type { RunningWork } from "../recipes/ownership/running-work.js";
-import type { Session } from "../session/session.js";
-import type { RecipeWatchOptions, Watch } from "../watch/watch-event.js";
-import type { ClientWatches } from "./client-watches.js";
+import type { ErrorBoundary } from "../errors/error-boundary.ts";
+import { gaveUp } from "../errors/give-up.ts";
+import type { QuorateError } from "../errors/quorate-error.ts";
+import { KvClient } from "../kv/kv-client.ts";
+import type { ListOptions, MutationOptions, PutOptions } from "../kv/options.ts";
+import type { Listing, PutOutcome, TxnOutcome } from "../kv/outcome.ts";
+import type { RecipeTxn } from "../kv/txn.ts";
+import type { ConnectionState } from "../options/options.ts";
+import type { Departures } from "../process/departures.ts";
+import type { ContenderReader, SessionClient } from "../recipes/ownership/queue-client.ts";
+import type { RunningWork } from "../recipes/ownership/running-work.ts";
+import type { Session } from "../session/session.ts";
+import type { RecipeWatchOptions, Watch } from "../watch/watch-event.ts";
+import type { ClientWatches } from "./client-watches.ts";
 
 /** The parts of a client that are not tied to a session. */
 interface SharedParts

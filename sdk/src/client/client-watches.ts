@@ -1,16 +1,16 @@
-import type { UnaryRunner } from "../calls/unary-runner.js";
-import type { WatchStarts } from "../connection/watch-starts.js";
-import { KvClient } from "../kv/kv-client.js";
-import type { CallBoundary } from "../rebuilt-cluster/call-boundary.js";
-import { type RelistedClient, RelistingWatch } from "../watch/relisting-watch.js";
-import type { WatchConnections } from "../watch/watch-connections.js";
+import type { UnaryRunner } from "../calls/unary-runner.ts";
+import type { WatchStarts } from "../connection/watch-starts.ts";
+import { KvClient } from "../kv/kv-client.ts";
+import type { CallBoundary } from "../rebuilt-cluster/call-boundary.ts";
+import { type RelistedClient, RelistingWatch } from "../watch/relisting-watch.ts";
+import type { WatchConnections } from "../watch/watch-connections.ts";
 import type {
   RecipeWatchOptions,
   Watch,
   WatchEvent,
   WatcherOptions,
   WatchProgress,
-} from "../watch/watch-event.js";
+} from "../watch/watch-event.ts";
 
 /** The dependencies of {@link ClientWatches}. */
 interface ClientWatchParts {

@@ -1,13 +1,13 @@
-import { ErrorCode } from "@quorate/proto";
 import { describe, expect, it } from "vitest";
-import { eventually } from "../../../test/eventually.js";
-import { scriptedCluster } from "../../test-support/scripted-cluster.js";
-import type { ScriptedNode } from "../../test-support/scripted-node.js";
-import { steadyClock } from "../../test-support/steady-clock.js";
-import { bounds } from "../bounds.js";
-import { Fenced } from "../errors/quorate-error.js";
-import { compare } from "../kv/compare.js";
-import { op } from "../kv/op.js";
+import { ErrorCode } from "#proto";
+import { eventually } from "../../../test/eventually.ts";
+import { scriptedCluster } from "../../test-support/scripted-cluster.ts";
+import type { ScriptedNode } from "../../test-support/scripted-node.ts";
+import { steadyClock } from "../../test-support/steady-clock.ts";
+import { bounds } from "../bounds.ts";
+import { Fenced } from "../errors/quorate-error.ts";
+import { compare } from "../kv/compare.ts";
+import { op } from "../kv/op.ts";
 
 steadyClock();
 

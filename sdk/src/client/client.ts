@@ -1,62 +1,62 @@
-import type { AuthClient } from "../auth/auth-client.js";
-import type { ClusterClient } from "../cluster/cluster-client.js";
-import type { Member } from "../cluster/member.js";
-import type { NodeStatus } from "../cluster/node-status.js";
-import { attempt } from "../errors/attempt.js";
-import { inCall } from "../errors/in-call.js";
-import type { Entry } from "../kv/entry.js";
-import { readHistory, type Version } from "../kv/history.js";
-import type { MutationOptions } from "../kv/options.js";
-import type { DeleteOutcome, Listing, PutOutcome, TxnOutcome } from "../kv/outcome.js";
-import { guardPrevious, guardResults } from "../kv/partial-results.js";
-import { type Walk, walkSubtree } from "../kv/walk.js";
-import { wholeList } from "../kv/whole-list.js";
-import type { Lease } from "../lease/lease.js";
-import { grantLease, restoreLease, revokeLease } from "../lease/lease-calls.js";
-import { allLeases, leaseKeys, leaseStatus, saveLeases } from "../lease/lease-pages.js";
-import type { LeaseInfo, LeaseStatus, SavedLease } from "../lease/leases.js";
-import type { ConnectionState } from "../options/options.js";
-import { Handle } from "../process/handle.js";
-import type { ClusterFollower } from "../rebuilt-cluster/cluster-follower.js";
-import { Barrier } from "../recipes/barriers/barrier.js";
-import { untilHolds } from "../recipes/barriers/until.js";
-import { Cache } from "../recipes/cache/cache.js";
-import { Config } from "../recipes/config/config.js";
-import type { ConfigOptions } from "../recipes/config/config-options.js";
-import type { Schemas } from "../recipes/config/schemas.js";
-import { DiscoveredService } from "../recipes/discovery/discovered-service.js";
-import { Registration } from "../recipes/discovery/registration.js";
-import { Leadership } from "../recipes/election/leadership.js";
-import { type Leader, leaderOf, observeLeader } from "../recipes/election/observe.js";
-import { runWhileLeading } from "../recipes/election/run-while-leading.js";
-import { type DetachedLock, detachLock, releaseLock, renewLock } from "../recipes/locks/detached-lock.js";
-import { Lock } from "../recipes/locks/lock.js";
-import { MultiLock } from "../recipes/locks/multi-lock.js";
-import { requestRelease } from "../recipes/locks/request-release.js";
-import { runWhileLocked } from "../recipes/locks/run-while-locked.js";
-import { Permit } from "../recipes/locks/semaphore.js";
-import { hasOneKey, runOnce, type WithLockArguments, withWaitLimit } from "../recipes/locks/with-lock.js";
-import { FencedWrites } from "../recipes/ownership/fenced-writes.js";
+import type { AuthClient } from "../auth/auth-client.ts";
+import type { ClusterClient } from "../cluster/cluster-client.ts";
+import type { Member } from "../cluster/member.ts";
+import type { NodeStatus } from "../cluster/node-status.ts";
+import { attempt } from "../errors/attempt.ts";
+import { inCall } from "../errors/in-call.ts";
+import type { Entry } from "../kv/entry.ts";
+import { readHistory, type Version } from "../kv/history.ts";
+import type { MutationOptions } from "../kv/options.ts";
+import type { DeleteOutcome, Listing, PutOutcome, TxnOutcome } from "../kv/outcome.ts";
+import { guardPrevious, guardResults } from "../kv/partial-results.ts";
+import { type Walk, walkSubtree } from "../kv/walk.ts";
+import { wholeList } from "../kv/whole-list.ts";
+import type { Lease } from "../lease/lease.ts";
+import { grantLease, restoreLease, revokeLease } from "../lease/lease-calls.ts";
+import { allLeases, leaseKeys, leaseStatus, saveLeases } from "../lease/lease-pages.ts";
+import type { LeaseInfo, LeaseStatus, SavedLease } from "../lease/leases.ts";
+import type { ConnectionState } from "../options/options.ts";
+import { Handle } from "../process/handle.ts";
+import type { ClusterFollower } from "../rebuilt-cluster/cluster-follower.ts";
+import { Barrier } from "../recipes/barriers/barrier.ts";
+import { untilHolds } from "../recipes/barriers/until.ts";
+import { Cache } from "../recipes/cache/cache.ts";
+import { Config } from "../recipes/config/config.ts";
+import type { ConfigOptions } from "../recipes/config/config-options.ts";
+import type { Schemas } from "../recipes/config/schemas.ts";
+import { DiscoveredService } from "../recipes/discovery/discovered-service.ts";
+import { Registration } from "../recipes/discovery/registration.ts";
+import { Leadership } from "../recipes/election/leadership.ts";
+import { type Leader, leaderOf, observeLeader } from "../recipes/election/observe.ts";
+import { runWhileLeading } from "../recipes/election/run-while-leading.ts";
+import { type DetachedLock, detachLock, releaseLock, renewLock } from "../recipes/locks/detached-lock.ts";
+import { Lock } from "../recipes/locks/lock.ts";
+import { MultiLock } from "../recipes/locks/multi-lock.ts";
+import { requestRelease } from "../recipes/locks/request-release.ts";
+import { runWhileLocked } from "../recipes/locks/run-while-locked.ts";
+import { Permit } from "../recipes/locks/semaphore.ts";
+import { hasOneKey, runOnce, type WithLockArguments, withWaitLimit } from "../recipes/locks/with-lock.ts";
+import { FencedWrites } from "../recipes/ownership/fenced-writes.ts";
 import type {
   DetachedLockOptions,
   RunLockedOptions,
   RunOptions,
   WithLockOptions,
-} from "../recipes/ownership/options.js";
-import { unlessTaken } from "../recipes/ownership/queue.js";
-import type { SessionClient } from "../recipes/ownership/queue-client.js";
-import type { OwnedWork } from "../recipes/ownership/run-while-owned.js";
-import { type LockContenders, who } from "../recipes/ownership/who.js";
-import { PartitionWorker } from "../recipes/partitions/partition-worker.js";
-import { MessageQueue } from "../recipes/queues/message-queue.js";
-import { CronSchedule } from "../recipes/schedule/cron-schedule.js";
-import { everyCron } from "../recipes/schedule/every-cron.js";
-import { IdAllocator } from "../recipes/stm/id-allocator.js";
-import { type TransactionWork, transact } from "../recipes/stm/transact.js";
-import { LockManager } from "../recipes/web-locks/lock-manager.js";
-import { type MutationOutcome, outcomeOf } from "../session/mutation-outcome.js";
-import type { SubtreeStat } from "../space/space.js";
-import { listNames, type SpaceClient, subtreeStat } from "../space/space-client.js";
+} from "../recipes/ownership/options.ts";
+import { unlessTaken } from "../recipes/ownership/queue.ts";
+import type { SessionClient } from "../recipes/ownership/queue-client.ts";
+import type { OwnedWork } from "../recipes/ownership/run-while-owned.ts";
+import { type LockContenders, who } from "../recipes/ownership/who.ts";
+import { PartitionWorker } from "../recipes/partitions/partition-worker.ts";
+import { MessageQueue } from "../recipes/queues/message-queue.ts";
+import { CronSchedule } from "../recipes/schedule/cron-schedule.ts";
+import { everyCron } from "../recipes/schedule/every-cron.ts";
+import { IdAllocator } from "../recipes/stm/id-allocator.ts";
+import { type TransactionWork, transact } from "../recipes/stm/transact.ts";
+import { LockManager } from "../recipes/web-locks/lock-manager.ts";
+import { type MutationOutcome, outcomeOf } from "../session/mutation-outcome.ts";
+import type { SubtreeStat } from "../space/space.ts";
+import { listNames, type SpaceClient, subtreeStat } from "../space/space-client.ts";
 import type {
   ProgressWatchOptions,
   Watch,
@@ -64,12 +64,12 @@ import type {
   WatcherOptions,
   WatchOptions,
   WatchProgress,
-} from "../watch/watch-event.js";
-import { checkWatchOptions } from "../watch/watch-options.js";
-import { clientCalls } from "./arguments.js";
-import type { CallRoutes } from "./call-routes.js";
-import type { ClientParts } from "./client-parts.js";
-import type { Quorate } from "./quorate.js";
+} from "../watch/watch-event.ts";
+import { checkWatchOptions } from "../watch/watch-options.ts";
+import { clientCalls } from "./arguments.ts";
+import type { CallRoutes } from "./call-routes.ts";
+import type { ClientParts } from "./client-parts.ts";
+import type { Quorate } from "./quorate.ts";
 
 /**
  * Implements {@link Quorate}, which documents every call. Each method validates its arguments with

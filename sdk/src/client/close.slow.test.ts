@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { eventually, sleep } from "../../../test/eventually.js";
-import { expectWarnings } from "../../../test/warnings.js";
-import { scriptedCluster } from "../../test-support/scripted-cluster.js";
-import { steadyClock } from "../../test-support/steady-clock.js";
-import { codeOf, gate, workRecipes } from "../../test-support/work-recipes.js";
-import { untilAborted } from "../process/abort-listeners.js";
+import { eventually, sleep } from "../../../test/eventually.ts";
+import { expectWarnings } from "../../../test/warnings.ts";
+import { scriptedCluster } from "../../test-support/scripted-cluster.ts";
+import { steadyClock } from "../../test-support/steady-clock.ts";
+import { codeOf, gate, workRecipes } from "../../test-support/work-recipes.ts";
+import { untilAborted } from "../process/abort-listeners.ts";
 
 steadyClock();
 const { startNode, open } = scriptedCluster();

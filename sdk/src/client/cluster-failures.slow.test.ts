@@ -1,10 +1,10 @@
 import * as v from "valibot";
 import { expect, it, vi } from "vitest";
-import { eventually } from "../../../test/eventually.js";
-import { collectWarnings } from "../../../test/warnings.js";
-import { scriptedCluster } from "../../test-support/scripted-cluster.js";
-import { steadyClock } from "../../test-support/steady-clock.js";
-import { HistoryChanged, Unavailable } from "../errors/quorate-error.js";
+import { eventually } from "../../../test/eventually.ts";
+import { collectWarnings } from "../../../test/warnings.ts";
+import { scriptedCluster } from "../../test-support/scripted-cluster.ts";
+import { steadyClock } from "../../test-support/steady-clock.ts";
+import { HistoryChanged, Unavailable } from "../errors/quorate-error.ts";
 
 steadyClock();
 const { startNode, open } = scriptedCluster();

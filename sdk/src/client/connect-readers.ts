@@ -1,6 +1,6 @@
 import { requiresTls } from "#common/endpoint-list";
-import { BadArgument, unexpected } from "../arguments/bad-argument.js";
-import { consistent, optionsOf } from "../arguments/option-reader.js";
+import { BadArgument, unexpected } from "../arguments/bad-argument.ts";
+import { consistent, optionsOf } from "../arguments/option-reader.ts";
 import {
   abortSignal,
   bytesOrText,
@@ -15,13 +15,13 @@ import {
   type Reader,
   syncCallable,
   text,
-} from "../arguments/readers.js";
-import { password, token } from "../auth/arguments.js";
-import { ENDPOINTS_MAX, parseEndpoints } from "../endpoints/endpoint-pool.js";
-import type { TlsOptions } from "../endpoints/tls-source.js";
-import { QuorateError, Unavailable } from "../errors/quorate-error.js";
-import type { ConnectOptions } from "../options/options.js";
-import { unrelated } from "../recipes/ownership/running-work.js";
+} from "../arguments/readers.ts";
+import { password, token } from "../auth/arguments.ts";
+import { ENDPOINTS_MAX, parseEndpoints } from "../endpoints/endpoint-pool.ts";
+import type { TlsOptions } from "../endpoints/tls-source.ts";
+import { QuorateError, Unavailable } from "../errors/quorate-error.ts";
+import type { ConnectOptions } from "../options/options.ts";
+import { unrelated } from "../recipes/ownership/running-work.ts";
 
 /** Validates the endpoints passed to `connect`. */
 export const endpoints: Reader<string[]> = (given) => {

@@ -1,19 +1,19 @@
 import { requiresTls } from "#common/endpoint-list";
-import { fetchToken, PasswordLogin } from "../auth/password-login.js";
-import { Connections } from "../connection/connections.js";
-import type { TokenSource } from "../endpoints/bearer.js";
-import { channelSecurity, plaintextRefusal } from "../endpoints/channel-security.js";
-import { EndpointPool } from "../endpoints/endpoint-pool.js";
-import { HistoryBinding } from "../endpoints/history-binding.js";
-import { TlsSource } from "../endpoints/tls-source.js";
-import { withCallers } from "../errors/callers.js";
-import { InvalidArgument } from "../errors/quorate-error.js";
-import { type ConnectOptions, resolveOptions } from "../options/options.js";
-import { SessionSuccession } from "../session/session-succession.js";
-import { connectCall } from "./arguments.js";
-import { QuorateClient } from "./client.js";
-import { ClientParts, type ClientSetup } from "./client-parts.js";
-import type { Quorate } from "./quorate.js";
+import { fetchToken, PasswordLogin } from "../auth/password-login.ts";
+import { Connections } from "../connection/connections.ts";
+import type { TokenSource } from "../endpoints/bearer.ts";
+import { channelSecurity, plaintextRefusal } from "../endpoints/channel-security.ts";
+import { EndpointPool } from "../endpoints/endpoint-pool.ts";
+import { HistoryBinding } from "../endpoints/history-binding.ts";
+import { TlsSource } from "../endpoints/tls-source.ts";
+import { withCallers } from "../errors/callers.ts";
+import { InvalidArgument } from "../errors/quorate-error.ts";
+import { type ConnectOptions, resolveOptions } from "../options/options.ts";
+import { SessionSuccession } from "../session/session-succession.ts";
+import { connectCall } from "./arguments.ts";
+import { QuorateClient } from "./client.ts";
+import { ClientParts, type ClientSetup } from "./client-parts.ts";
+import type { Quorate } from "./quorate.ts";
 
 /**
  * Connects to a cluster. Resolves when the session is established, or immediately with `session: false`.

@@ -1,10 +1,10 @@
-import { SessionExpired } from "../errors/quorate-error.js";
-import type { ListOptions, ReadOptions } from "../kv/options.js";
-import type { GetOutcome, Listing } from "../kv/outcome.js";
-import type { ConditionClient } from "../recipes/barriers/until.js";
-import type { SessionSuccession } from "../session/session-succession.js";
-import type { RecipeWatchOptions, Watch } from "../watch/watch-event.js";
-import type { ClientWatches } from "./client-watches.js";
+import { SessionExpired } from "../errors/quorate-error.ts";
+import type { ListOptions, ReadOptions } from "../kv/options.ts";
+import type { GetOutcome, Listing } from "../kv/outcome.ts";
+import type { ConditionClient } from "../recipes/barriers/until.ts";
+import type { SessionSuccession } from "../session/session-succession.ts";
+import type { RecipeWatchOptions, Watch } from "../watch/watch-event.ts";
+import type { ClientWatches } from "./client-watches.ts";
 
 /** Reads that fail with SessionExpired if the session that carries them expires. */
 interface RoutedReads {

@@ -1,10 +1,10 @@
 // Walks the public API. Each call must either be fenced, or be listed with the reason why it is not.
 import * as v from "valibot";
 import { expect, it } from "vitest";
-import { scriptedCluster } from "../../test-support/scripted-cluster.js";
-import { codeOf, gate } from "../../test-support/work-recipes.js";
-import { op } from "../kv/op.js";
-import { untilAborted } from "../process/abort-listeners.js";
+import { scriptedCluster } from "../../test-support/scripted-cluster.ts";
+import { codeOf, gate } from "../../test-support/work-recipes.ts";
+import { op } from "../kv/op.ts";
+import { untilAborted } from "../process/abort-listeners.ts";
 
 const { startNode, open } = scriptedCluster();
 

@@ -1,4 +1,4 @@
-import { bounds } from "../bounds.js";
+import { bounds } from "../bounds.ts";
 
 /**
  * Starts a second read if `first` is still pending after `silenceTimeoutMs`, and resolves with whichever

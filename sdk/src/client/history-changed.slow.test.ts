@@ -1,16 +1,16 @@
-import type { Operation } from "@quorate/proto";
 import { beforeEach, describe, expect, it, vi } from "vitest";
-import { eventually } from "../../../test/eventually.js";
-import { expectWarnings } from "../../../test/warnings.js";
-import type { RealStore } from "../../test-support/real-store.js";
-import { scriptedCluster } from "../../test-support/scripted-cluster.js";
-import type { ScriptedNode } from "../../test-support/scripted-node.js";
-import { steadyClock } from "../../test-support/steady-clock.js";
-import { HistoryChanged, type MutationId, OutcomeUnknown } from "../errors/quorate-error.js";
-import type { ConnectOptions, StateChange } from "../options/options.js";
-import type { Watch, WatchEvent } from "../watch/watch-event.js";
-import { connect } from "./connect.js";
-import type { Quorate } from "./quorate.js";
+import type { Operation } from "#proto";
+import { eventually } from "../../../test/eventually.ts";
+import { expectWarnings } from "../../../test/warnings.ts";
+import type { RealStore } from "../../test-support/real-store.ts";
+import { scriptedCluster } from "../../test-support/scripted-cluster.ts";
+import type { ScriptedNode } from "../../test-support/scripted-node.ts";
+import { steadyClock } from "../../test-support/steady-clock.ts";
+import { HistoryChanged, type MutationId, OutcomeUnknown } from "../errors/quorate-error.ts";
+import type { ConnectOptions, StateChange } from "../options/options.ts";
+import type { Watch, WatchEvent } from "../watch/watch-event.ts";
+import { connect } from "./connect.ts";
+import type { Quorate } from "./quorate.ts";
 
 steadyClock();
 

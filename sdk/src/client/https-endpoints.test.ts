@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { createServer } from "node:net";
 import { expect, it, onTestFinished } from "vitest";
-import { connect } from "./connect.js";
+import { connect } from "./connect.ts";
 
 const TLS_HANDSHAKE = 0x16;
 

@@ -1,7 +1,7 @@
 import { beforeEach, expect, it } from "vitest";
-import { scriptedCluster } from "../../test-support/scripted-cluster.js";
-import type { ScriptedNode } from "../../test-support/scripted-node.js";
-import type { Quorate } from "./quorate.js";
+import { scriptedCluster } from "../../test-support/scripted-cluster.ts";
+import type { ScriptedNode } from "../../test-support/scripted-node.ts";
+import type { Quorate } from "./quorate.ts";
 
 const { startStore, startNode, open } = scriptedCluster();
 

@@ -1,12 +1,12 @@
-import { ErrorCode } from "@quorate/proto";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { expectWarnings } from "../../../test/warnings.js";
-import { scriptedCluster } from "../../test-support/scripted-cluster.js";
-import type { ScriptedNode } from "../../test-support/scripted-node.js";
-import { standStill } from "../../test-support/standstill.js";
-import { steadyClock } from "../../test-support/steady-clock.js";
-import { connect } from "./connect.js";
-import type { Quorate } from "./quorate.js";
+import { ErrorCode } from "#proto";
+import { expectWarnings } from "../../../test/warnings.ts";
+import { scriptedCluster } from "../../test-support/scripted-cluster.ts";
+import type { ScriptedNode } from "../../test-support/scripted-node.ts";
+import { standStill } from "../../test-support/standstill.ts";
+import { steadyClock } from "../../test-support/steady-clock.ts";
+import { connect } from "./connect.ts";
+import type { Quorate } from "./quorate.ts";
 
 steadyClock();
 

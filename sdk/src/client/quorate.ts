@@ -1,8 +1,8 @@
-import type { Auth } from "../auth/auth.js";
-import type { Cluster } from "../cluster/cluster.js";
-import type { MutationId } from "../errors/quorate-error.js";
-import type { Entry } from "../kv/entry.js";
-import type { HistoryOptions, Version } from "../kv/history.js";
+import type { Auth } from "../auth/auth.ts";
+import type { Cluster } from "../cluster/cluster.ts";
+import type { MutationId } from "../errors/quorate-error.ts";
+import type { Entry } from "../kv/entry.ts";
+import type { HistoryOptions, Version } from "../kv/history.ts";
 import type {
   DeleteOptions,
   GetOptions,
@@ -11,31 +11,31 @@ import type {
   MutationOptions,
   Ownership,
   PutOptions,
-} from "../kv/options.js";
-import type { DeleteOutcome, Listing, PutOutcome, TxnOutcome } from "../kv/outcome.js";
-import type { TxnSpec } from "../kv/txn.js";
-import type { Walk, WalkOptions } from "../kv/walk.js";
-import type { Lease } from "../lease/lease.js";
-import type { Leases } from "../lease/leases.js";
-import type { ConnectionState } from "../options/options.js";
-import type { CallOptions } from "../process/call-options.js";
-import type { Barrier } from "../recipes/barriers/barrier.js";
-import type { Condition } from "../recipes/barriers/until.js";
-import type { Cache } from "../recipes/cache/cache.js";
-import type { CacheOptions } from "../recipes/cache/cache-options.js";
-import type { Config } from "../recipes/config/config.js";
-import type { ConfigOptions } from "../recipes/config/config-options.js";
-import type { Schemas } from "../recipes/config/schemas.js";
-import type { DiscoveredService } from "../recipes/discovery/discovered-service.js";
-import type { DiscoverOptions, RegisterOptions } from "../recipes/discovery/options.js";
-import type { Registration } from "../recipes/discovery/registration.js";
-import type { CampaignOptions, Leadership } from "../recipes/election/leadership.js";
-import type { Leader, ObserveOptions } from "../recipes/election/observe.js";
-import type { DetachedLock, DetachedLockId } from "../recipes/locks/detached-lock.js";
-import type { Lock } from "../recipes/locks/lock.js";
-import type { MultiLock } from "../recipes/locks/multi-lock.js";
-import type { Permit } from "../recipes/locks/semaphore.js";
-import type { FencedWrites } from "../recipes/ownership/fenced-writes.js";
+} from "../kv/options.ts";
+import type { DeleteOutcome, Listing, PutOutcome, TxnOutcome } from "../kv/outcome.ts";
+import type { TxnSpec } from "../kv/txn.ts";
+import type { Walk, WalkOptions } from "../kv/walk.ts";
+import type { Lease } from "../lease/lease.ts";
+import type { Leases } from "../lease/leases.ts";
+import type { ConnectionState } from "../options/options.ts";
+import type { CallOptions } from "../process/call-options.ts";
+import type { Barrier } from "../recipes/barriers/barrier.ts";
+import type { Condition } from "../recipes/barriers/until.ts";
+import type { Cache } from "../recipes/cache/cache.ts";
+import type { CacheOptions } from "../recipes/cache/cache-options.ts";
+import type { Config } from "../recipes/config/config.ts";
+import type { ConfigOptions } from "../recipes/config/config-options.ts";
+import type { Schemas } from "../recipes/config/schemas.ts";
+import type { DiscoveredService } from "../recipes/discovery/discovered-service.ts";
+import type { DiscoverOptions, RegisterOptions } from "../recipes/discovery/options.ts";
+import type { Registration } from "../recipes/discovery/registration.ts";
+import type { CampaignOptions, Leadership } from "../recipes/election/leadership.ts";
+import type { Leader, ObserveOptions } from "../recipes/election/observe.ts";
+import type { DetachedLock, DetachedLockId } from "../recipes/locks/detached-lock.ts";
+import type { Lock } from "../recipes/locks/lock.ts";
+import type { MultiLock } from "../recipes/locks/multi-lock.ts";
+import type { Permit } from "../recipes/locks/semaphore.ts";
+import type { FencedWrites } from "../recipes/ownership/fenced-writes.ts";
 import type {
   AcquireOptions,
   DetachedLockOptions,
@@ -44,29 +44,29 @@ import type {
   RunLockedOptions,
   RunOptions,
   WithLockOptions,
-} from "../recipes/ownership/options.js";
-import type { OwnedWork } from "../recipes/ownership/run-while-owned.js";
-import type { LockContenders } from "../recipes/ownership/who.js";
-import type { PartitionsOptions } from "../recipes/partitions/options.js";
-import type { Partition } from "../recipes/partitions/partition.js";
-import type { PartitionWorker } from "../recipes/partitions/partition-worker.js";
-import type { MessageQueue } from "../recipes/queues/message-queue.js";
-import type { QueueOptions } from "../recipes/queues/options.js";
-import type { CronWork } from "../recipes/schedule/every-cron.js";
-import type { CronOptions } from "../recipes/schedule/options.js";
-import type { IdAllocator } from "../recipes/stm/id-allocator.js";
-import type { IdOptions } from "../recipes/stm/options.js";
-import type { TransactionWork } from "../recipes/stm/transact.js";
-import type { LockManager } from "../recipes/web-locks/lock-manager.js";
-import type { MutationOutcome } from "../session/mutation-outcome.js";
-import type { ListNamesOptions, Names, Quotas, SubtreeStat } from "../space/space.js";
+} from "../recipes/ownership/options.ts";
+import type { OwnedWork } from "../recipes/ownership/run-while-owned.ts";
+import type { LockContenders } from "../recipes/ownership/who.ts";
+import type { PartitionsOptions } from "../recipes/partitions/options.ts";
+import type { Partition } from "../recipes/partitions/partition.ts";
+import type { PartitionWorker } from "../recipes/partitions/partition-worker.ts";
+import type { MessageQueue } from "../recipes/queues/message-queue.ts";
+import type { QueueOptions } from "../recipes/queues/options.ts";
+import type { CronWork } from "../recipes/schedule/every-cron.ts";
+import type { CronOptions } from "../recipes/schedule/options.ts";
+import type { IdAllocator } from "../recipes/stm/id-allocator.ts";
+import type { IdOptions } from "../recipes/stm/options.ts";
+import type { TransactionWork } from "../recipes/stm/transact.ts";
+import type { LockManager } from "../recipes/web-locks/lock-manager.ts";
+import type { MutationOutcome } from "../session/mutation-outcome.ts";
+import type { ListNamesOptions, Names, Quotas, SubtreeStat } from "../space/space.ts";
 import type {
   ProgressWatchOptions,
   Watch,
   WatchEvent,
   WatchOptions,
   WatchProgress,
-} from "../watch/watch-event.js";
+} from "../watch/watch-event.ts";
 
 /**
  * A client of a cluster. With a session (the default), every mutation is applied exactly once, even if it has

@@ -1,11 +1,11 @@
-import { bounds } from "../bounds.js";
-import type { LeaseId } from "../kv/lease-id.js";
-import type { KeepAlives } from "../lease/keep-alives.js";
-import { keepLeaseAlive } from "../lease/lease-calls.js";
-import type { Renewal, Renewer, RenewOptions } from "../lease/renewer.js";
-import type { CallOptions } from "../process/call-options.js";
-import type { CallBoundary } from "../rebuilt-cluster/call-boundary.js";
-import type { SessionSuccession } from "../session/session-succession.js";
+import { bounds } from "../bounds.ts";
+import type { LeaseId } from "../kv/lease-id.ts";
+import type { KeepAlives } from "../lease/keep-alives.ts";
+import { keepLeaseAlive } from "../lease/lease-calls.ts";
+import type { Renewal, Renewer, RenewOptions } from "../lease/renewer.ts";
+import type { CallOptions } from "../process/call-options.ts";
+import type { CallBoundary } from "../rebuilt-cluster/call-boundary.ts";
+import type { SessionSuccession } from "../session/session-succession.ts";
 
 /** The dependencies of {@link RenewalRoute}. */
 interface RenewalParts {

@@ -1,12 +1,12 @@
-import { ErrorCode } from "@quorate/proto";
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { eventually } from "../../../test/eventually.js";
-import { scriptedCluster } from "../../test-support/scripted-cluster.js";
-import type { ScriptedNode } from "../../test-support/scripted-node.js";
-import { steadyClock } from "../../test-support/steady-clock.js";
-import { DeadlineExceeded } from "../errors/quorate-error.js";
-import { untilAborted } from "../process/abort-listeners.js";
-import { IdleWatch } from "../recipes/partitions/idle-watch.js";
+import { ErrorCode } from "#proto";
+import { eventually } from "../../../test/eventually.ts";
+import { scriptedCluster } from "../../test-support/scripted-cluster.ts";
+import type { ScriptedNode } from "../../test-support/scripted-node.ts";
+import { steadyClock } from "../../test-support/steady-clock.ts";
+import { DeadlineExceeded } from "../errors/quorate-error.ts";
+import { untilAborted } from "../process/abort-listeners.ts";
+import { IdleWatch } from "../recipes/partitions/idle-watch.ts";
 
 steadyClock();
 

@@ -1,14 +1,14 @@
 import { getEventListeners } from "node:events";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { eventually, eventuallyPasses } from "../../../test/eventually.js";
-import { scriptedCluster } from "../../test-support/scripted-cluster.js";
-import type { ScriptedNode } from "../../test-support/scripted-node.js";
-import { Connections } from "../connection/connections.js";
-import { EndpointPool } from "../endpoints/endpoint-pool.js";
-import { resolveOptions, type StateChange } from "../options/options.js";
-import { Session } from "../session/session.js";
-import { connect } from "./connect.js";
-import type { Quorate } from "./quorate.js";
+import { eventually, eventuallyPasses } from "../../../test/eventually.ts";
+import { scriptedCluster } from "../../test-support/scripted-cluster.ts";
+import type { ScriptedNode } from "../../test-support/scripted-node.ts";
+import { Connections } from "../connection/connections.ts";
+import { EndpointPool } from "../endpoints/endpoint-pool.ts";
+import { resolveOptions, type StateChange } from "../options/options.ts";
+import { Session } from "../session/session.ts";
+import { connect } from "./connect.ts";
+import type { Quorate } from "./quorate.ts";
 
 const { startNode } = scriptedCluster();
 

@@ -1,7 +1,7 @@
 import { expect, it, vi } from "vitest";
-import { eventually } from "../../../test/eventually.js";
-import { scriptedCluster } from "../../test-support/scripted-cluster.js";
-import type { Quorate } from "./quorate.js";
+import { eventually } from "../../../test/eventually.ts";
+import { scriptedCluster } from "../../test-support/scripted-cluster.ts";
+import type { Quorate } from "./quorate.ts";
 
 const { startNode, open } = scriptedCluster();
 

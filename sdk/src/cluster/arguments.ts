@@ -1,7 +1,7 @@
-import { optionsOf } from "../arguments/option-reader.js";
-import { callOptions } from "../arguments/parameters.js";
-import { historyId, listOf } from "../arguments/readers.js";
-import type { RaiseRevisionOptions } from "./cluster.js";
+import { optionsOf } from "../arguments/option-reader.ts";
+import { callOptions } from "../arguments/parameters.ts";
+import { historyId, listOf } from "../arguments/readers.ts";
+import type { RaiseRevisionOptions } from "./cluster.ts";
 
 /** Far more history IDs than the 64 that a cluster keeps. */
 const CONTINUES_MAX = 1_024;

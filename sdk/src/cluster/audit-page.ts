@@ -1,4 +1,4 @@
-import type { CallOptions } from "../process/call-options.js";
+import type { CallOptions } from "../process/call-options.ts";
 
 /** The options of `audit`. */
 export interface AuditOptions extends CallOptions {

@@ -1,5 +1,6 @@
 import { create, isMessage } from "@bufbuild/protobuf";
 import { type handleUnaryCall, Metadata, Server, ServerCredentials, status } from "@grpc/grpc-js";
+import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import {
   AddMemberResponseSchema,
   ClusterService,
@@ -8,13 +9,12 @@ import {
   MembersResponseSchema,
   RemoveMemberResponseSchema,
   UpdateMemberResponseSchema,
-} from "@quorate/proto";
-import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { eventuallyPasses, withGrowingTimeout } from "../../../test/eventually.js";
-import { connect } from "../client/connect.js";
-import type { Quorate } from "../client/quorate.js";
-import { ConnectionHealth } from "../connection/connection-health.js";
-import { MembershipRefused } from "../errors/quorate-error.js";
+} from "#proto";
+import { eventuallyPasses, withGrowingTimeout } from "../../../test/eventually.ts";
+import { connect } from "../client/connect.ts";
+import type { Quorate } from "../client/quorate.ts";
+import { ConnectionHealth } from "../connection/connection-health.ts";
+import { MembershipRefused } from "../errors/quorate-error.ts";
 
 const service = grpcServiceDefinition(ClusterService);
 const learner = {

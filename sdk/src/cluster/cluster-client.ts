@@ -1,17 +1,17 @@
-import { ClusterService, grpcServiceDefinition, type StatusResponse } from "@quorate/proto";
-import { bounds } from "../bounds.js";
-import type { UnaryRunner } from "../calls/unary-runner.js";
-import type { EndpointPool } from "../endpoints/endpoint-pool.js";
-import type { CallOptions } from "../process/call-options.js";
-import type { AuditOptions, AuditPage } from "./audit-page.js";
-import type { Cluster, LogLevel, RaiseRevisionOptions, SnapshotPiece, TimelineMark } from "./cluster.js";
-import { ClusterClock } from "./cluster-clock.js";
-import { type ImportBatch, importRequest } from "./import-batch.js";
-import { type Member, memberOf } from "./member.js";
-import { MemberRefresh } from "./member-refresh.js";
-import { type NodeReport, nodeReport } from "./node-report.js";
-import { type NodeStatus, nodeStatus } from "./node-status.js";
-import { type SurveyedMember, type SurveyOptions, surveyedMember } from "./surveyed-member.js";
+import { ClusterService, grpcServiceDefinition, type StatusResponse } from "#proto";
+import { bounds } from "../bounds.ts";
+import type { UnaryRunner } from "../calls/unary-runner.ts";
+import type { EndpointPool } from "../endpoints/endpoint-pool.ts";
+import type { CallOptions } from "../process/call-options.ts";
+import type { AuditOptions, AuditPage } from "./audit-page.ts";
+import type { Cluster, LogLevel, RaiseRevisionOptions, SnapshotPiece, TimelineMark } from "./cluster.ts";
+import { ClusterClock } from "./cluster-clock.ts";
+import { type ImportBatch, importRequest } from "./import-batch.ts";
+import { type Member, memberOf } from "./member.ts";
+import { MemberRefresh } from "./member-refresh.ts";
+import { type NodeReport, nodeReport } from "./node-report.ts";
+import { type NodeStatus, nodeStatus } from "./node-status.ts";
+import { type SurveyedMember, type SurveyOptions, surveyedMember } from "./surveyed-member.ts";
 
 const service = grpcServiceDefinition(ClusterService);
 

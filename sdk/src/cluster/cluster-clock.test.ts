@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { bounds } from "../bounds.js";
-import { ClusterClock } from "./cluster-clock.js";
+import { bounds } from "../bounds.ts";
+import { ClusterClock } from "./cluster-clock.ts";
 
 const HOUR_MS = 3_600_000;
 /** The nodes' time (undefined while none responds), and the number of requests for it. */

@@ -1,5 +1,5 @@
-import { bounds } from "../bounds.js";
-import { processWide } from "../process/process-wide.js";
+import { bounds } from "../bounds.ts";
+import { processWide } from "../process/process-wide.ts";
 
 /** One instant on a node's clock, the local wall clock and the local monotonic clock. */
 interface Measurement {

@@ -1,10 +1,10 @@
-import type { CallOptions } from "../process/call-options.js";
-import type { AuditOptions, AuditPage } from "./audit-page.js";
-import type { ImportBatch } from "./import-batch.js";
-import type { Member } from "./member.js";
-import type { NodeReport } from "./node-report.js";
-import type { NodeStatus } from "./node-status.js";
-import type { SurveyedMember, SurveyOptions } from "./surveyed-member.js";
+import type { CallOptions } from "../process/call-options.ts";
+import type { AuditOptions, AuditPage } from "./audit-page.ts";
+import type { ImportBatch } from "./import-batch.ts";
+import type { Member } from "./member.ts";
+import type { NodeReport } from "./node-report.ts";
+import type { NodeStatus } from "./node-status.ts";
+import type { SurveyedMember, SurveyOptions } from "./surveyed-member.ts";
 
 /** The lowest severity that a node logs; with `silent` it logs nothing. */
 export type LogLevel = "trace" | "debug" | "info" | "warn" | "error" | "fatal" | "silent";

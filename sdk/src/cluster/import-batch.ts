@@ -1,9 +1,9 @@
-import type { ImportRequest } from "@quorate/proto";
-import { fieldsOf } from "../arguments/option-reader.js";
-import { absolutePath, bytesOrText, flag, listOf, optional, positiveNumber } from "../arguments/readers.js";
-import { bounds } from "../bounds.js";
-import { type LeaseId, wireLeaseId } from "../kv/lease-id.js";
-import { leaseIdReader } from "../kv/option-readers.js";
+import type { ImportRequest } from "#proto";
+import { fieldsOf } from "../arguments/option-reader.ts";
+import { absolutePath, bytesOrText, flag, listOf, optional, positiveNumber } from "../arguments/readers.ts";
+import { bounds } from "../bounds.ts";
+import { type LeaseId, wireLeaseId } from "../kv/lease-id.ts";
+import { leaseIdReader } from "../kv/option-readers.ts";
 
 /** Keys and leases to import from another store with `importBatch`. */
 export interface ImportBatch {

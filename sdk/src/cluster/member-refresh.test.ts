@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { bounds } from "../bounds.js";
-import { MemberRefresh } from "./member-refresh.js";
+import { bounds } from "../bounds.ts";
+import { MemberRefresh } from "./member-refresh.ts";
 
 it("refreshes the members from the node that responded, one request at a time and once per interval", async () => {
   const asked: string[] = [];

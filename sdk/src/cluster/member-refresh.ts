@@ -1,4 +1,4 @@
-import { bounds } from "../bounds.js";
+import { bounds } from "../bounds.ts";
 
 /**
  * Schedules automatic refreshes of the member list. A session's stream reports membership changes, but unary

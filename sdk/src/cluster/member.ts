@@ -1,5 +1,5 @@
-import type { Member as MemberMessage } from "@quorate/proto";
-import { Internal } from "../errors/quorate-error.js";
+import type { Member as MemberMessage } from "#proto";
+import { Internal } from "../errors/quorate-error.ts";
 
 /** One member of the cluster. */
 export interface Member {

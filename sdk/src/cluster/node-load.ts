@@ -1,5 +1,5 @@
-import type { LoadReport } from "@quorate/proto";
 import type { LoadCounts } from "#common/load-counts";
+import type { LoadReport } from "#proto";
 
 /** The counts of one application of a user or, for clients that report no name, of one host. */
 export interface SourceLoad extends LoadCounts {

@@ -1,5 +1,5 @@
-import type { DurationsReport, ReportResponse } from "@quorate/proto";
-import { type NodeLoad, nodeLoad } from "./node-load.js";
+import type { DurationsReport, ReportResponse } from "#proto";
+import { type NodeLoad, nodeLoad } from "./node-load.ts";
 
 /** A histogram of durations. */
 export interface DurationCounts {

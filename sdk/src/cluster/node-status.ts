@@ -1,5 +1,5 @@
-import { Role, type StatusResponse } from "@quorate/proto";
-import { hexId } from "./member.js";
+import { Role, type StatusResponse } from "#proto";
+import { hexId } from "./member.ts";
 
 /** A node's role in the cluster. */
 export type NodeRole = "follower" | "candidate" | "leader" | "learner" | "unknown";

@@ -1,8 +1,8 @@
-import type { SurveyedMember as SurveyedMemberMessage } from "@quorate/proto";
-import type { CallOptions } from "../process/call-options.js";
-import { type Member, memberOf } from "./member.js";
-import { type NodeReport, nodeReport } from "./node-report.js";
-import { type NodeStatus, nodeStatus } from "./node-status.js";
+import type { SurveyedMember as SurveyedMemberMessage } from "#proto";
+import type { CallOptions } from "../process/call-options.ts";
+import { type Member, memberOf } from "./member.ts";
+import { type NodeReport, nodeReport } from "./node-report.ts";
+import { type NodeStatus, nodeStatus } from "./node-status.ts";
 
 /** Options of `survey`. */
 export interface SurveyOptions extends CallOptions {

@@ -1,13 +1,13 @@
 import { create } from "@bufbuild/protobuf";
-import { StreamHeartbeatSchema } from "@quorate/proto";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { ScriptedNetwork } from "../../test-support/scripted-network.js";
-import * as channels from "../endpoints/channel.js";
-import { EndpointPool } from "../endpoints/endpoint-pool.js";
-import { ConnectionHealth } from "./connection-health.js";
-import { Connections } from "./connections.js";
-import * as pings from "./ping.js";
-import { traffic } from "./traffic.js";
+import { StreamHeartbeatSchema } from "#proto";
+import { ScriptedNetwork } from "../../test-support/scripted-network.ts";
+import * as channels from "../endpoints/channel.ts";
+import { EndpointPool } from "../endpoints/endpoint-pool.ts";
+import { ConnectionHealth } from "./connection-health.ts";
+import { Connections } from "./connections.ts";
+import * as pings from "./ping.ts";
+import { traffic } from "./traffic.ts";
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.clearAllTimers().useRealTimers());

@@ -1,14 +1,14 @@
 import { once } from "node:events";
 import { constants, createServer } from "node:http2";
-import { ErrorCode } from "@quorate/proto";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { eventually } from "../../../test/eventually.js";
-import { FakeLink } from "../../test-support/fake-link.js";
-import { scriptedCluster } from "../../test-support/scripted-cluster.js";
-import { steadyClock } from "../../test-support/steady-clock.js";
-import type { Quorate } from "../client/quorate.js";
-import * as channels from "../endpoints/channel.js";
-import { pause } from "../process/retry.js";
+import { ErrorCode } from "#proto";
+import { eventually } from "../../../test/eventually.ts";
+import { FakeLink } from "../../test-support/fake-link.ts";
+import { scriptedCluster } from "../../test-support/scripted-cluster.ts";
+import { steadyClock } from "../../test-support/steady-clock.ts";
+import type { Quorate } from "../client/quorate.ts";
+import * as channels from "../endpoints/channel.ts";
+import { pause } from "../process/retry.ts";
 
 steadyClock();
 const { startNode, open } = scriptedCluster();

@@ -1,10 +1,10 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { MEMBERS, ScriptedNetwork } from "../../test-support/scripted-network.js";
-import * as channels from "../endpoints/channel.js";
-import { EndpointPool } from "../endpoints/endpoint-pool.js";
-import { NoQuorum, Unavailable } from "../errors/quorate-error.js";
-import { Connections } from "./connections.js";
-import { traffic } from "./traffic.js";
+import { MEMBERS, ScriptedNetwork } from "../../test-support/scripted-network.ts";
+import * as channels from "../endpoints/channel.ts";
+import { EndpointPool } from "../endpoints/endpoint-pool.ts";
+import { NoQuorum, Unavailable } from "../errors/quorate-error.ts";
+import { Connections } from "./connections.ts";
+import { traffic } from "./traffic.ts";
 
 const run = (ms) => vi.advanceTimersByTimeAsync(ms);
 const [NODE] = MEMBERS;

@@ -1,5 +1,5 @@
 import type { Client } from "@grpc/grpc-js";
-import { bounds } from "../bounds.js";
+import { bounds } from "../bounds.ts";
 import {
   channelReady,
   closedError,
@@ -7,14 +7,14 @@ import {
   openChannel,
   receivedBytes,
   silenceError,
-} from "../endpoints/channel.js";
-import { type ChannelSecurity, plaintextRefusal } from "../endpoints/channel-security.js";
-import { resolveEndpoint } from "../endpoints/name-resolver.js";
-import { duration } from "../errors/duration.js";
-import { Unavailable } from "../errors/quorate-error.js";
-import { onAbort } from "../process/abort-listeners.js";
-import { elapsedMs } from "../process/elapsed.js";
-import type { AddressRanking } from "./address-ranking.js";
+} from "../endpoints/channel.ts";
+import { type ChannelSecurity, plaintextRefusal } from "../endpoints/channel-security.ts";
+import { resolveEndpoint } from "../endpoints/name-resolver.ts";
+import { duration } from "../errors/duration.ts";
+import { Unavailable } from "../errors/quorate-error.ts";
+import { onAbort } from "../process/abort-listeners.ts";
+import { elapsedMs } from "../process/elapsed.ts";
+import type { AddressRanking } from "./address-ranking.ts";
 
 /** A TCP handshake that has taken this long may include a retransmission, which comes after a second. */
 const RETRANSMISSION_MS = 500;

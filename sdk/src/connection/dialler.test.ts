@@ -1,13 +1,13 @@
 import { EventEmitter } from "node:events";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { ScriptedNetwork } from "../../test-support/scripted-network.js";
-import { EndpointPool } from "../endpoints/endpoint-pool.js";
-import { KeepAlives } from "../lease/keep-alives.js";
-import { hedgeDelayMsOf } from "../lease/lease-keeper.js";
-import * as immediates from "../process/immediate.js";
-import { Connections } from "./connections.js";
-import { Dialler } from "./dialler.js";
-import { traffic } from "./traffic.js";
+import { ScriptedNetwork } from "../../test-support/scripted-network.ts";
+import { EndpointPool } from "../endpoints/endpoint-pool.ts";
+import { KeepAlives } from "../lease/keep-alives.ts";
+import { hedgeDelayMsOf } from "../lease/lease-keeper.ts";
+import * as immediates from "../process/immediate.ts";
+import { Connections } from "./connections.ts";
+import { Dialler } from "./dialler.ts";
+import { traffic } from "./traffic.ts";
 
 const run = (ms) => vi.advanceTimersByTimeAsync(ms);
 const always = () => true;

@@ -1,7 +1,7 @@
 import { expect, it, vi } from "vitest";
-import { eventually } from "../../../test/eventually.js";
-import { FakeLink } from "../../test-support/fake-link.js";
-import { scriptedCluster } from "../../test-support/scripted-cluster.js";
+import { eventually } from "../../../test/eventually.ts";
+import { FakeLink } from "../../test-support/fake-link.ts";
+import { scriptedCluster } from "../../test-support/scripted-cluster.ts";
 
 const { startNode, open } = scriptedCluster();
 const IDLE_MS = 30 * 60_000;

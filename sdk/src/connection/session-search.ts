@@ -1,7 +1,7 @@
-import type { EndpointPool } from "../endpoints/endpoint-pool.js";
-import { isUnservedCode } from "../errors/classification.js";
-import { mostInformativeError } from "../errors/most-informative-error.js";
-import type { QuorateError } from "../errors/quorate-error.js";
+import type { EndpointPool } from "../endpoints/endpoint-pool.ts";
+import { isUnservedCode } from "../errors/classification.ts";
+import { mostInformativeError } from "../errors/most-informative-error.ts";
+import type { QuorateError } from "../errors/quorate-error.ts";
 
 /** A search that waits for the session's. */
 export interface Follower {

@@ -1,5 +1,5 @@
-import { elapsedMs } from "../process/elapsed.js";
-import { BULK_BYTES } from "./traffic.js";
+import { elapsedMs } from "../process/elapsed.ts";
+import { BULK_BYTES } from "./traffic.ts";
 
 /** The slowest supported link, 1.2 Mbit/s. */
 export const UPLOAD_BYTES_PER_MS = 150;

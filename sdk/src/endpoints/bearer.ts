@@ -5,7 +5,7 @@ import {
   Metadata,
   type StatusObject,
 } from "@grpc/grpc-js";
-import { statusOf } from "../errors/wire-error.js";
+import { statusOf } from "../errors/wire-error.ts";
 
 const PING_PATH = "/quorate.v1.ClusterService/Ping";
 

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { scriptedCluster } from "../../test-support/scripted-cluster.js";
-import { channelSecurity } from "./channel-security.js";
-import { EndpointPool } from "./endpoint-pool.js";
+import { scriptedCluster } from "../../test-support/scripted-cluster.ts";
+import { channelSecurity } from "./channel-security.ts";
+import { EndpointPool } from "./endpoint-pool.ts";
 
 const { startNode, open } = scriptedCluster();
 

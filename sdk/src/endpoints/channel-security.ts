@@ -1,10 +1,10 @@
 import { createSecureContext } from "node:tls";
 import { type ChannelCredentials, type ClientOptions, credentials } from "@grpc/grpc-js";
-import { expectedServer, renewingCredentials } from "@quorate/proto";
 import { hostOf } from "#common/address";
 import { isLoopbackHost } from "#common/loopback";
-import { bearerInterceptor, type TokenSource } from "./bearer.js";
-import type { TlsSource } from "./tls-source.js";
+import { expectedServer, renewingCredentials } from "#proto";
+import { bearerInterceptor, type TokenSource } from "./bearer.ts";
+import type { TlsSource } from "./tls-source.ts";
 
 /** Keeps the header short. Nodes keep no more of a name. */
 const APPLICATION_CHARACTERS_MAX = 128;

@@ -1,14 +1,14 @@
 import type { Socket } from "node:net";
 import { Client, connectivityState, Metadata } from "@grpc/grpc-js";
-import { connectionProblem } from "@quorate/proto";
-import { bounds } from "../bounds.js";
-import { duration } from "../errors/duration.js";
-import { Unavailable } from "../errors/quorate-error.js";
-import { Deadline } from "../process/deadline.js";
-import type { ChannelSettings } from "./channel-security.js";
-import { observingDials } from "./dials.js";
-import { targetOf } from "./name-resolver.js";
-import type { TlsSource } from "./tls-source.js";
+import { connectionProblem } from "#proto";
+import { bounds } from "../bounds.ts";
+import { duration } from "../errors/duration.ts";
+import { Unavailable } from "../errors/quorate-error.ts";
+import { Deadline } from "../process/deadline.ts";
+import type { ChannelSettings } from "./channel-security.ts";
+import { observingDials } from "./dials.ts";
+import { targetOf } from "./name-resolver.ts";
+import type { TlsSource } from "./tls-source.ts";
 
 /** The maximum size of a sent or received message, in bytes: twice the server's limit. */
 const MESSAGE_BYTES_MAX = 32 * 1024 * 1024;

@@ -5,7 +5,7 @@ import { setImmediate, setTimeout } from "node:timers/promises";
 import { Worker } from "node:worker_threads";
 import { Client, credentials } from "@grpc/grpc-js";
 import { expect, it } from "vitest";
-import { channelReady, openChannel } from "./channel.js";
+import { channelReady, openChannel } from "./channel.ts";
 
 /**
  * A thread that listens and then blocks. Once its backlog is full, the kernel drops further connection

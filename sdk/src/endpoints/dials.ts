@@ -1,8 +1,8 @@
 import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import type { Socket } from "node:net";
 import type { ChannelCredentials } from "@grpc/grpc-js";
-import { endingSilentConnections } from "@quorate/proto";
-import { immediately } from "../process/immediate.js";
+import { endingSilentConnections } from "#proto";
+import { immediately } from "../process/immediate.ts";
 
 const NEW_SOCKETS = "net.client.socket";
 

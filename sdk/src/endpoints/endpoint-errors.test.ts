@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { NoQuorum, Unavailable } from "../errors/quorate-error.js";
-import { EndpointErrors } from "./endpoint-errors.js";
+import { NoQuorum, Unavailable } from "../errors/quorate-error.ts";
+import { EndpointErrors } from "./endpoint-errors.ts";
 
 it("lists each endpoint with its last error, and merges identical errors", () => {
   const endpointErrors = new EndpointErrors();

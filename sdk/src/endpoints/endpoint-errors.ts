@@ -1,6 +1,6 @@
-import { gaveUp } from "../errors/give-up.js";
-import { mostInformativeError } from "../errors/most-informative-error.js";
-import { DeadlineExceeded, type QuorateError } from "../errors/quorate-error.js";
+import { gaveUp } from "../errors/give-up.ts";
+import { mostInformativeError } from "../errors/most-informative-error.ts";
+import { DeadlineExceeded, type QuorateError } from "../errors/quorate-error.ts";
 
 /**
  * The last error of each endpoint that was tried. An informative error is not overwritten by a later attempt

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { backoffMs } from "../process/backoff.js";
-import { EndpointPool, parseEndpoints } from "./endpoint-pool.js";
+import { backoffMs } from "../process/backoff.ts";
+import { EndpointPool, parseEndpoints } from "./endpoint-pool.ts";
 
 describe("endpoints", () => {
   it("parses endpoints from arrays and comma-separated strings, and removes duplicates", () => {

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { FleetPacing } from "./fleet-pacing.js";
-import { waitsFor } from "./waits.js";
+import { FleetPacing } from "./fleet-pacing.ts";
+import { waitsFor } from "./waits.ts";
 
 function suspicionMs(sessions: number, place: number): number {
   const pacing = new FleetPacing();

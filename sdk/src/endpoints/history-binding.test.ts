@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { HistoryChanged } from "../errors/quorate-error.js";
-import { HistoryBinding } from "./history-binding.js";
+import { HistoryChanged } from "../errors/quorate-error.ts";
+import { HistoryBinding } from "./history-binding.ts";
 
 const [a, b] = ["aaaaaaaaaaaaaaaa", "bbbbbbbbbbbbbbbb"];
 

@@ -1,6 +1,6 @@
 import { Metadata } from "@grpc/grpc-js";
-import { metadataNames } from "@quorate/proto";
-import { HistoryChanged } from "../errors/quorate-error.js";
+import { metadataNames } from "#proto";
+import { HistoryChanged } from "../errors/quorate-error.ts";
 
 /** Returns the metadata of a call that expects this history ID; "" for any. */
 export function metadataFor(history: string): Metadata {

@@ -1,5 +1,5 @@
 import { promises as dns } from "node:dns";
-import { bounds } from "../bounds.js";
+import { bounds } from "../bounds.ts";
 
 /** The outcome of a lookup. */
 export type Addresses = readonly string[] | Error;

@@ -1,6 +1,6 @@
 import { isIP } from "node:net";
 import { formatAddress, hostOf, portOf } from "#common/address";
-import { type Addresses, HostAddresses } from "./host-addresses.js";
+import { type Addresses, HostAddresses } from "./host-addresses.ts";
 
 const hosts = new HostAddresses();
 

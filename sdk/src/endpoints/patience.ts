@@ -1,6 +1,6 @@
-import { bounds } from "../bounds.js";
-import { elapsedMs } from "../process/elapsed.js";
-import { USUAL_VERDICT_MS } from "./waits.js";
+import { bounds } from "../bounds.ts";
+import { elapsedMs } from "../process/elapsed.ts";
+import { USUAL_VERDICT_MS } from "./waits.ts";
 
 /**
  * The factor by which a client lengthens its waits for a node (`waitsFor`).

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { Proximity } from "./proximity.js";
+import { Proximity } from "./proximity.ts";
 
 it("judges a node by its fastest handshake", () => {
   const proximity = new Proximity();

@@ -1,6 +1,6 @@
 import { expect, it, vi } from "vitest";
-import { HistoryChanged, type QuorateError, Unauthenticated } from "../errors/quorate-error.js";
-import { Rejections } from "./rejections.js";
+import { HistoryChanged, type QuorateError, Unauthenticated } from "../errors/quorate-error.ts";
+import { Rejections } from "./rejections.ts";
 
 const changed = new HistoryChanged("another cluster");
 const denied = new Unauthenticated("unknown token");

@@ -1,5 +1,5 @@
-import { bounds } from "../bounds.js";
-import type { QuorateError } from "../errors/quorate-error.js";
+import { bounds } from "../bounds.ts";
+import type { QuorateError } from "../errors/quorate-error.ts";
 
 type Code = QuorateError["code"];
 

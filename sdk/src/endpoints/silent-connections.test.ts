@@ -1,10 +1,10 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer, Socket } from "node:net";
 import { credentials } from "@grpc/grpc-js";
-import { endingSilentConnections, expectedServer } from "@quorate/proto";
 import { expect, it } from "vitest";
-import { steadyClock } from "../../test-support/steady-clock.js";
-import { channelReady, openChannel } from "./channel.js";
+import { endingSilentConnections, expectedServer } from "#proto";
+import { steadyClock } from "../../test-support/steady-clock.ts";
+import { channelReady, openChannel } from "./channel.ts";
 
 steadyClock();
 

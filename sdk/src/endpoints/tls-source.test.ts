@@ -1,6 +1,6 @@
 import { rootCertificates } from "node:tls";
 import { expect, it } from "vitest";
-import { TlsSource } from "./tls-source.js";
+import { TlsSource } from "./tls-source.ts";
 
 const [first, second] = rootCertificates;
 

@@ -1,9 +1,9 @@
 import { X509Certificate } from "node:crypto";
 import { createSecureContext, type SecureContext } from "node:tls";
 import { isDeepStrictEqual } from "node:util";
-import { connectionProblem } from "@quorate/proto";
-import { InvalidArgument } from "../errors/quorate-error.js";
-import { Deadline } from "../process/deadline.js";
+import { connectionProblem } from "#proto";
+import { InvalidArgument } from "../errors/quorate-error.ts";
+import { Deadline } from "../process/deadline.ts";
 
 /** How the connections of a client are secured. */
 export interface TlsOptions {

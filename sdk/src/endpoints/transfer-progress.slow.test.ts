@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { FakeLink } from "../../test-support/fake-link.js";
-import { scriptedCluster } from "../../test-support/scripted-cluster.js";
-import { steadyClock } from "../../test-support/steady-clock.js";
+import { FakeLink } from "../../test-support/fake-link.ts";
+import { scriptedCluster } from "../../test-support/scripted-cluster.ts";
+import { steadyClock } from "../../test-support/steady-clock.ts";
 
 steadyClock();
 

@@ -1,5 +1,5 @@
 import type { Client } from "@grpc/grpc-js";
-import { receivedBytes } from "./channel.js";
+import { receivedBytes } from "./channel.ts";
 
 /** Received bytes that show a download in progress. Heartbeats and control frames are fewer. */
 const PROGRESS_BYTES_MIN = 1_024;

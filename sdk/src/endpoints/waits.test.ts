@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { mostUrgent, waitsFor } from "./waits.js";
+import { mostUrgent, waitsFor } from "./waits.ts";
 
 const alone = { staggerMs: 0, reconnectWindowMs: 0 };
 const fleet = { staggerMs: 1_000, reconnectWindowMs: 2_500 };

@@ -1,5 +1,5 @@
-import { bounds } from "../bounds.js";
-import type { FleetPacing } from "./fleet-pacing.js";
+import { bounds } from "../bounds.ts";
+import type { FleetPacing } from "./fleet-pacing.ts";
 
 /** The milliseconds in which a client usually gives up on a node: for a response, and then for any data. */
 export const USUAL_VERDICT_MS = 2 * bounds.silenceTimeoutMs;

@@ -1,4 +1,4 @@
-import { withCallers } from "./callers.js";
+import { withCallers } from "./callers.ts";
 
 /** Starts a call, and turns a synchronous throw into a rejection. */
 export function started<T>(start: () => Promise<T>): Promise<T> {

@@ -1,4 +1,4 @@
-import { AuthService } from "@quorate/proto";
+import { AuthService } from "#proto";
 
 /** Maps protocol operation names to their names in the public API. */
 const names: Readonly<Record<string, string>> = {

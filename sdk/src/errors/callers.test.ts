@@ -1,8 +1,8 @@
-import { ErrorCode } from "@quorate/proto";
 import { expect, it } from "vitest";
-import { eventually } from "../../../test/eventually.js";
-import { scriptedCluster } from "../../test-support/scripted-cluster.js";
-import { connect } from "../client/connect.js";
+import { ErrorCode } from "#proto";
+import { eventually } from "../../../test/eventually.ts";
+import { scriptedCluster } from "../../test-support/scripted-cluster.ts";
+import { connect } from "../client/connect.ts";
 
 const { startNode, open } = scriptedCluster();
 

@@ -1,4 +1,4 @@
-import { QuorateError } from "./quorate-error.js";
+import { QuorateError } from "./quorate-error.ts";
 
 /** The original stack of an error, and the lines added since. */
 interface StackParts {

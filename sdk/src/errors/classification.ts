@@ -1,5 +1,5 @@
-import { type ErrorDefinition, errorDefinitions, rollbackMessage } from "@quorate/proto";
-import { Cancelled, OutcomeUnknown, Overloaded, QuorateError } from "./quorate-error.js";
+import { type ErrorDefinition, errorDefinitions, rollbackMessage } from "#proto";
+import { Cancelled, OutcomeUnknown, Overloaded, QuorateError } from "./quorate-error.ts";
 
 function definitionOf({ code }: QuorateError): ErrorDefinition {
   return errorDefinitions[code];

@@ -1,4 +1,4 @@
-import type { errorDefinitions } from "@quorate/proto";
+import type { errorDefinitions } from "#proto";
 
 /** The stable code of a {@link QuorateError}. */
 export type QuorateErrorCode = keyof typeof errorDefinitions;

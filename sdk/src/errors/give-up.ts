@@ -1,7 +1,7 @@
-import { isWireErrorCode } from "@quorate/proto";
-import { isTemporary } from "./classification.js";
-import { DeadlineExceeded, type QuorateError } from "./quorate-error.js";
-import { errorOfCode } from "./wire-error.js";
+import { isWireErrorCode } from "#proto";
+import { isTemporary } from "./classification.ts";
+import { DeadlineExceeded, type QuorateError } from "./quorate-error.ts";
+import { errorOfCode } from "./wire-error.ts";
 
 /** Persistent errors, which are more informative than a timeout. */
 const persistentCodes: ReadonlySet<string> = new Set(["HISTORY_CHANGED", "UNAUTHENTICATED"]);

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { scriptedCluster } from "../../test-support/scripted-cluster.js";
-import { steadyClock } from "../../test-support/steady-clock.js";
+import { scriptedCluster } from "../../test-support/scripted-cluster.ts";
+import { steadyClock } from "../../test-support/steady-clock.ts";
 
 steadyClock();
 const { startNode, open } = scriptedCluster();

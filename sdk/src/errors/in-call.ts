@@ -1,5 +1,5 @@
-import { reword } from "./callers.js";
-import { QuorateError } from "./quorate-error.js";
+import { reword } from "./callers.ts";
+import { QuorateError } from "./quorate-error.ts";
 
 /** The name of a request at the start of a message. */
 const requestName =

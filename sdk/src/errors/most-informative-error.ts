@@ -1,4 +1,4 @@
-import type { QuorateError } from "./quorate-error.js";
+import type { QuorateError } from "./quorate-error.ts";
 
 /**
  * Chooses which of two errors to report. A response such as no quorum or a changed history is preferred to a

@@ -1,7 +1,7 @@
-import { errorClass, OwnershipLost, withUnknownOutcome } from "./error-class.js";
-import type { LockWait } from "./lock-wait.js";
+import { errorClass, OwnershipLost, withUnknownOutcome } from "./error-class.ts";
+import type { LockWait } from "./lock-wait.ts";
 
-export { type Outcome, OwnershipLost, QuorateError, type QuorateErrorCode } from "./error-class.js";
+export { type Outcome, OwnershipLost, QuorateError, type QuorateErrorCode } from "./error-class.ts";
 
 // The public error classes, one per code in `errorDefinitions`. `wire-error.ts` fails to compile if one is
 // missing. CompareFailed is defined in `kv/` because it carries an Entry.

@@ -1,4 +1,4 @@
-import { propertyOf } from "./property.js";
+import { propertyOf } from "./property.ts";
 
 /**
  * Unwraps a `SuppressedError`, which results when both a block and its `await using` disposal fail, as in an

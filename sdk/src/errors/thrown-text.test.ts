@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { JobFailed } from "./quorate-error.js";
-import { runError, storedReason, thrownText } from "./thrown-text.js";
+import { JobFailed } from "./quorate-error.ts";
+import { runError, storedReason, thrownText } from "./thrown-text.ts";
 
 it.each([
   [new Error("password=s3cret"), "Error"],

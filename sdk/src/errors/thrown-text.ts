@@ -1,5 +1,5 @@
-import { propertyOf } from "./property.js";
-import { JobFailed, QuorateError } from "./quorate-error.js";
+import { propertyOf } from "./property.ts";
+import { JobFailed, QuorateError } from "./quorate-error.ts";
 
 /** Maximum length of the text, in UTF-16 units. */
 const TEXT_UNITS_MAX = 1_000;

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { op } from "../kv/op.js";
-import { txnRequest } from "../kv/request.js";
-import { errorOfCode } from "./wire-error.js";
+import { op } from "../kv/op.ts";
+import { txnRequest } from "../kv/request.ts";
+import { errorOfCode } from "./wire-error.ts";
 
 it("a node that ignores the TTL rejects the put, and the error says to finish the upgrade", () => {
   const [put] = txnRequest({ then: [op.put("/a", "", { ttlMs: 1_000 })] }, undefined, 0).then;

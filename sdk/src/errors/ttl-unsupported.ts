@@ -1,4 +1,4 @@
-import { InvalidArgument } from "./quorate-error.js";
+import { InvalidArgument } from "./quorate-error.ts";
 
 /**
  * The lease ID that a put with a TTL carries. A node that knows TTLs ignores it. An older node ignores the TTL

@@ -1,4 +1,4 @@
-import { DeadlineExceeded } from "./quorate-error.js";
+import { DeadlineExceeded } from "./quorate-error.ts";
 
 /** A property, so that it survives a copy of the error, and every build of the SDK recognizes it. */
 const mark = Symbol.for("quorate.wait-timeout");

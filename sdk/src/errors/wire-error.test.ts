@@ -1,9 +1,9 @@
 import { inspect } from "node:util";
 import { Metadata, status } from "@grpc/grpc-js";
-import { ErrorCode, errorDefinitions, isWireErrorCode } from "@quorate/proto";
 import { describe, expect, it } from "vitest";
-import * as sdk from "../index.js";
-import { errorOfWire, failureOfStatus } from "./wire-error.js";
+import { ErrorCode, errorDefinitions, isWireErrorCode } from "#proto";
+import * as sdk from "../index.ts";
+import { errorOfWire, failureOfStatus } from "./wire-error.ts";
 
 const codes = Object.keys(errorDefinitions).filter(isWireErrorCode);
 

@@ -8,9 +8,9 @@ import {
   type Error as WireError,
   type WireErrorCode,
   wireErrorCode,
-} from "@quorate/proto";
-import { type ErrorClass, type ErrorName, errorName } from "./error-class.js";
-import * as errors from "./quorate-error.js";
+} from "#proto";
+import { type ErrorClass, type ErrorName, errorName } from "./error-class.ts";
+import * as errors from "./quorate-error.ts";
 import {
   Compacted,
   DeadlineExceeded,
@@ -20,8 +20,8 @@ import {
   Overloaded,
   QuorateError,
   Unavailable,
-} from "./quorate-error.js";
-import { ttlUnsupportedError } from "./ttl-unsupported.js";
+} from "./quorate-error.ts";
+import { ttlUnsupportedError } from "./ttl-unsupported.ts";
 
 const errorTrailer = metadataNames.error;
 const revisionTrailer = metadataNames.revision;

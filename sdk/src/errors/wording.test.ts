@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { callName } from "./call-name.js";
-import { duration } from "./duration.js";
+import { callName } from "./call-name.ts";
+import { duration } from "./duration.ts";
 
 it("formats durations in a natural unit", () => {
   const told = [0.4, 300, 999, 1_000, 1_500, 5_000, 30_000, 119_000, 120_000, 90 * 60_000].map(duration);

@@ -1,15 +1,15 @@
 import { OpenFeature, ProviderEvents } from "@openfeature/server-sdk";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { eventually } from "../../../test/eventually.js";
-import { expectWarnings } from "../../../test/warnings.js";
-import { scriptedCluster } from "../../test-support/scripted-cluster.js";
-import type { ScriptedNode } from "../../test-support/scripted-node.js";
-import { connect } from "../client/connect.js";
-import type { Quorate } from "../client/quorate.js";
-import { InvalidArgument, InvalidDocument, Unavailable } from "../errors/quorate-error.js";
-import { Cache } from "../recipes/cache/cache.js";
-import { type FlagDefinition, flagSchemas } from "./flag-definitions.js";
-import { QuorateProvider } from "./provider.js";
+import { eventually } from "../../../test/eventually.ts";
+import { expectWarnings } from "../../../test/warnings.ts";
+import { scriptedCluster } from "../../test-support/scripted-cluster.ts";
+import type { ScriptedNode } from "../../test-support/scripted-node.ts";
+import { connect } from "../client/connect.ts";
+import type { Quorate } from "../client/quorate.ts";
+import { InvalidArgument, InvalidDocument, Unavailable } from "../errors/quorate-error.ts";
+import { Cache } from "../recipes/cache/cache.ts";
+import { type FlagDefinition, flagSchemas } from "./flag-definitions.ts";
+import { QuorateProvider } from "./provider.ts";
 
 const { startNode } = scriptedCluster();
 

@@ -8,21 +8,21 @@ import type {
 } from "@openfeature/server-sdk";
 import { OpenFeatureEventEmitter, ProviderEvents } from "@openfeature/server-sdk";
 import { flagStorage } from "#common/recipes/flag-rules";
-import { unexpected } from "../arguments/bad-argument.js";
-import { argument, call, options } from "../arguments/call.js";
-import { optionsOf } from "../arguments/option-reader.js";
-import { text } from "../arguments/readers.js";
-import type { Quorate } from "../client/quorate.js";
-import { isFinal } from "../errors/classification.js";
-import { matchAcrossCopies } from "../errors/error-class.js";
-import { HistoryChanged } from "../errors/quorate-error.js";
-import { untilAborted } from "../process/abort-listeners.js";
-import { immediately } from "../process/immediate.js";
-import { RejectionBackoff } from "../process/retry.js";
-import { fallback } from "../recipes/cache/arguments.js";
-import type { FallbackOptions } from "../recipes/cache/cache-options.js";
-import type { Config } from "../recipes/config/config.js";
-import { flagSchemas } from "./flag-definitions.js";
+import { unexpected } from "../arguments/bad-argument.ts";
+import { argument, call, options } from "../arguments/call.ts";
+import { optionsOf } from "../arguments/option-reader.ts";
+import { text } from "../arguments/readers.ts";
+import type { Quorate } from "../client/quorate.ts";
+import { isFinal } from "../errors/classification.ts";
+import { matchAcrossCopies } from "../errors/error-class.ts";
+import { HistoryChanged } from "../errors/quorate-error.ts";
+import { untilAborted } from "../process/abort-listeners.ts";
+import { immediately } from "../process/immediate.ts";
+import { RejectionBackoff } from "../process/retry.ts";
+import { fallback } from "../recipes/cache/arguments.ts";
+import type { FallbackOptions } from "../recipes/cache/cache-options.ts";
+import type { Config } from "../recipes/config/config.ts";
+import { flagSchemas } from "./flag-definitions.ts";
 
 /** The interval between staleness checks, in milliseconds. */
 const POLL_INTERVAL_MS = 1_000;

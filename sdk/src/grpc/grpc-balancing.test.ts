@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { serviceConfigFor } from "./grpc-balancing.js";
+import { serviceConfigFor } from "./grpc-balancing.ts";
 
 const text = JSON.stringify;
 

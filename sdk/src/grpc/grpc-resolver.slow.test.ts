@@ -9,13 +9,13 @@ import {
   status,
 } from "@grpc/grpc-js";
 import { afterEach, expect, it } from "vitest";
-import { eventually } from "../../../test/eventually.js";
-import { FakeLink } from "../../test-support/fake-link.js";
-import { scriptedCluster } from "../../test-support/scripted-cluster.js";
-import { connect } from "../client/connect.js";
-import type { Quorate } from "../client/quorate.js";
-import type { Registration } from "../recipes/discovery/registration.js";
-import { type GrpcExperimental, registerResolver } from "./grpc-resolver.js";
+import { eventually } from "../../../test/eventually.ts";
+import { FakeLink } from "../../test-support/fake-link.ts";
+import { scriptedCluster } from "../../test-support/scripted-cluster.ts";
+import { connect } from "../client/connect.ts";
+import type { Quorate } from "../client/quorate.ts";
+import type { Registration } from "../recipes/discovery/registration.ts";
+import { type GrpcExperimental, registerResolver } from "./grpc-resolver.ts";
 
 const { startNode } = scriptedCluster();
 

@@ -1,15 +1,15 @@
 import { hostAndPort } from "#common/address";
-import { unexpected } from "../arguments/bad-argument.js";
-import { argument, call, options } from "../arguments/call.js";
-import { optionsOf } from "../arguments/option-reader.js";
-import { type Reader, text } from "../arguments/readers.js";
-import type { Quorate } from "../client/quorate.js";
-import { isFinal } from "../errors/classification.js";
-import { onAbort } from "../process/abort-listeners.js";
-import { pause, pauseUnlessAborted } from "../process/retry.js";
-import { keepLastMs } from "../recipes/discovery/arguments.js";
-import type { DiscoveredService } from "../recipes/discovery/discovered-service.js";
-import { serviceConfigFor } from "./grpc-balancing.js";
+import { unexpected } from "../arguments/bad-argument.ts";
+import { argument, call, options } from "../arguments/call.ts";
+import { optionsOf } from "../arguments/option-reader.ts";
+import { type Reader, text } from "../arguments/readers.ts";
+import type { Quorate } from "../client/quorate.ts";
+import { isFinal } from "../errors/classification.ts";
+import { onAbort } from "../process/abort-listeners.ts";
+import { pause, pauseUnlessAborted } from "../process/retry.ts";
+import { keepLastMs } from "../recipes/discovery/arguments.ts";
+import type { DiscoveredService } from "../recipes/discovery/discovered-service.ts";
+import { serviceConfigFor } from "./grpc-balancing.ts";
 
 /**
  * The required part of the `experimental` export of `@grpc/grpc-js` 1.14 or newer. The caller passes it in

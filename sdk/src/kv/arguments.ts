@@ -1,10 +1,10 @@
-import { argument, call, options } from "../arguments/call.js";
-import { optionsOf } from "../arguments/option-reader.js";
-import { path, value } from "../arguments/parameters.js";
-import { flag, wholeNumber } from "../arguments/readers.js";
-import { deleteFields, putFields, txnGetOptions, txnListOptions } from "./option-readers.js";
-import type { CompareOptions } from "./txn.js";
-import { txnBranches } from "./txn-reader.js";
+import { argument, call, options } from "../arguments/call.ts";
+import { optionsOf } from "../arguments/option-reader.ts";
+import { path, value } from "../arguments/parameters.ts";
+import { flag, wholeNumber } from "../arguments/readers.ts";
+import { deleteFields, putFields, txnGetOptions, txnListOptions } from "./option-readers.ts";
+import type { CompareOptions } from "./txn.ts";
+import { txnBranches } from "./txn-reader.ts";
 
 const compareOptions = optionsOf<CompareOptions>({ recursive: flag });
 

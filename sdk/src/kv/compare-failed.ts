@@ -1,5 +1,5 @@
-import { errorClass } from "../errors/error-class.js";
-import type { Entry } from "./entry.js";
+import { errorClass } from "../errors/error-class.ts";
+import type { Entry } from "./entry.ts";
 
 /** The condition of a conditional put or delete did not hold. */
 export class CompareFailed extends errorClass("COMPARE_FAILED") {

@@ -1,5 +1,5 @@
-import { compareCalls, relationCalls } from "./arguments.js";
-import type { CompareOptions, CompareTarget, Relation, TxnCompare } from "./txn.js";
+import { compareCalls, relationCalls } from "./arguments.ts";
+import type { CompareOptions, CompareTarget, Relation, TxnCompare } from "./txn.ts";
 
 /** The comparison operators for a numeric attribute of a key. */
 export interface NumberCompare {

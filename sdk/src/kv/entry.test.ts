@@ -1,7 +1,7 @@
 import { create } from "@bufbuild/protobuf";
-import { EntrySchema } from "@quorate/proto";
 import { expect, it } from "vitest";
-import { Entry } from "./entry.js";
+import { EntrySchema } from "#proto";
+import { Entry } from "./entry.ts";
 
 /** Builds an entry whose value is a view into a message of `messageBytes` bytes. */
 function received(value: Uint8Array, messageBytes: number): Entry {

@@ -1,9 +1,9 @@
 import { markAsUntransferable } from "node:worker_threads";
-import type { Entry as WireEntry } from "@quorate/proto";
 import { parseJson } from "#common/json";
-import { TooLarge } from "../errors/quorate-error.js";
-import { exactLeaseId } from "./lease-id.js";
-import { failOnRead } from "./unreadable-field.js";
+import type { Entry as WireEntry } from "#proto";
+import { TooLarge } from "../errors/quorate-error.ts";
+import { exactLeaseId } from "./lease-id.ts";
+import { failOnRead } from "./unreadable-field.ts";
 
 /**
  * Maximum extra bytes of its message that a value may keep in memory. Node.js's pooled buffers have a similar

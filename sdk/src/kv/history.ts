@@ -1,12 +1,12 @@
-import { EventKind, grpcServiceDefinition, type HistoryResponse, KVService } from "@quorate/proto";
-import { bounds } from "../bounds.js";
-import type { UnaryCalls } from "../calls/unary-runner.js";
-import { traffic } from "../connection/traffic.js";
-import { Compacted, Internal } from "../errors/quorate-error.js";
-import type { CallOptions } from "../process/call-options.js";
-import { interruptible } from "../process/interruptible-generator.js";
-import { Entry, timeOf } from "./entry.js";
-import { int64, wirePath } from "./request.js";
+import { EventKind, grpcServiceDefinition, type HistoryResponse, KVService } from "#proto";
+import { bounds } from "../bounds.ts";
+import type { UnaryCalls } from "../calls/unary-runner.ts";
+import { traffic } from "../connection/traffic.ts";
+import { Compacted, Internal } from "../errors/quorate-error.ts";
+import type { CallOptions } from "../process/call-options.ts";
+import { interruptible } from "../process/interruptible-generator.ts";
+import { Entry, timeOf } from "./entry.ts";
+import { int64, wirePath } from "./request.ts";
 
 const service = grpcServiceDefinition(KVService);
 

@@ -1,4 +1,4 @@
-import type { JointOwnership, Ownership } from "./options.js";
+import type { JointOwnership, Ownership } from "./options.ts";
 
 /** Whether a fence consists of several locks. */
 export function isJoint(fence: Ownership | JointOwnership | null | undefined): fence is JointOwnership {

@@ -1,13 +1,13 @@
-import { type OperationResponse, type OperationRunner, unexpectedResponse } from "../calls/operation.js";
-import { inCall } from "../errors/in-call.js";
-import { InvalidArgument } from "../errors/quorate-error.js";
-import type { CallOptions, WithdrawOptions } from "../process/call-options.js";
-import { compare } from "./compare.js";
-import { CompareFailed } from "./compare-failed.js";
-import { type Entry, entryOf } from "./entry.js";
-import { type EntryOutcome, type LockMode, lockRequest, toEntryOutcome } from "./lock-put.js";
-import { op } from "./op.js";
-import type { DeleteOptions, GetOptions, ListOptions, MutationOptions, PutOptions } from "./options.js";
+import { type OperationResponse, type OperationRunner, unexpectedResponse } from "../calls/operation.ts";
+import { inCall } from "../errors/in-call.ts";
+import { InvalidArgument } from "../errors/quorate-error.ts";
+import type { CallOptions, WithdrawOptions } from "../process/call-options.ts";
+import { compare } from "./compare.ts";
+import { CompareFailed } from "./compare-failed.ts";
+import { type Entry, entryOf } from "./entry.ts";
+import { type EntryOutcome, type LockMode, lockRequest, toEntryOutcome } from "./lock-put.ts";
+import { op } from "./op.ts";
+import type { DeleteOptions, GetOptions, ListOptions, MutationOptions, PutOptions } from "./options.ts";
 import {
   type DeleteOutcome,
   deleteOutcome,
@@ -19,9 +19,9 @@ import {
   putOutcome,
   type TxnOutcome,
   txnOutcome,
-} from "./outcome.js";
-import { deleteRequest, getRequest, listRequest, putRequest, txnRequest } from "./request.js";
-import { putOperation, type RecipeTxn, type TxnOp } from "./txn.js";
+} from "./outcome.ts";
+import { deleteRequest, getRequest, listRequest, putRequest, txnRequest } from "./request.ts";
+import { putOperation, type RecipeTxn, type TxnOp } from "./txn.ts";
 
 /**
  * Implements the key-value calls, each as one operation on the runner. Arguments must already be validated.

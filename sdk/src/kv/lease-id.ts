@@ -1,4 +1,4 @@
-import { InvalidArgument } from "../errors/quorate-error.js";
+import { InvalidArgument } from "../errors/quorate-error.ts";
 
 /**
  * The ID of a lease. The IDs that Quorate generates are numbers. An etcd client may choose any 64-bit

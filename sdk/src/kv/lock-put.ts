@@ -1,5 +1,5 @@
-import { LockKind, type LockRequest } from "@quorate/proto";
-import { type OperationResponse, unexpectedResponse } from "../calls/operation.js";
+import { LockKind, type LockRequest } from "#proto";
+import { type OperationResponse, unexpectedResponse } from "../calls/operation.ts";
 
 /** How an entry contends for its lock. */
 export interface LockMode {

@@ -1,5 +1,5 @@
-import { BadArgument } from "../arguments/bad-argument.js";
-import { enclosingMarkers, runMarked } from "../process/work-context.js";
+import { BadArgument } from "../arguments/bad-argument.ts";
+import { enclosingMarkers, runMarked } from "../process/work-context.ts";
 
 const MISSING_LOCK = {};
 

@@ -1,6 +1,6 @@
-import { opCalls } from "./arguments.js";
-import type { DeleteFields, NotInTxn, PutFields } from "./options.js";
-import { putOperation, type TxnBranches, type TxnListOptions, type TxnOp } from "./txn.js";
+import { opCalls } from "./arguments.ts";
+import type { DeleteFields, NotInTxn, PutFields } from "./options.ts";
+import { putOperation, type TxnBranches, type TxnListOptions, type TxnOp } from "./txn.ts";
 
 /**
  * Builds the operations of a transaction, for example `op.put("/a", "1")`. Each operation sees the effects of

@@ -1,4 +1,4 @@
-import { BadArgument, unexpected } from "../arguments/bad-argument.js";
+import { BadArgument, unexpected } from "../arguments/bad-argument.ts";
 import {
   condition,
   consistent,
@@ -6,8 +6,8 @@ import {
   type Misplaced,
   type OptionReader,
   optionsOf,
-} from "../arguments/option-reader.js";
-import { callOptions } from "../arguments/parameters.js";
+} from "../arguments/option-reader.ts";
+import { callOptions } from "../arguments/parameters.ts";
 import {
   durationUpTo,
   flag,
@@ -20,12 +20,12 @@ import {
   readAt,
   text,
   wholeNumber,
-} from "../arguments/readers.js";
-import { bounds } from "../bounds.js";
-import { propertyOf } from "../errors/property.js";
-import type { HistoryOptions } from "./history.js";
-import { isLeaseIdText, type LeaseId } from "./lease-id.js";
-import { noFence } from "./missing-lock.js";
+} from "../arguments/readers.ts";
+import { bounds } from "../bounds.ts";
+import { propertyOf } from "../errors/property.ts";
+import type { HistoryOptions } from "./history.ts";
+import { isLeaseIdText, type LeaseId } from "./lease-id.ts";
+import { noFence } from "./missing-lock.ts";
 import type {
   DeleteFields,
   DeleteOptions,
@@ -37,8 +37,8 @@ import type {
   Ownership,
   PutFields,
   PutOptions,
-} from "./options.js";
-import type { WalkOptions } from "./walk.js";
+} from "./options.ts";
+import type { WalkOptions } from "./walk.ts";
 
 // One reader for the options of each call. The compiler checks that it covers every option of its interface.
 

@@ -1,5 +1,5 @@
-import type { CallOptions } from "../process/call-options.js";
-import type { LeaseId } from "./lease-id.js";
+import type { CallOptions } from "../process/call-options.ts";
+import type { LeaseId } from "./lease-id.ts";
 
 /**
  * Ownership of a lock or leadership, for use as a fence. You can pass a `Lock`, a semaphore's `Permit` or a

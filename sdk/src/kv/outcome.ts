@@ -5,9 +5,9 @@ import type {
   PutResponse,
   TxnOperationResult,
   TxnResponse,
-} from "@quorate/proto";
-import { Internal } from "../errors/quorate-error.js";
-import { Entry, entryOf } from "./entry.js";
+} from "#proto";
+import { Internal } from "../errors/quorate-error.ts";
+import { Entry, entryOf } from "./entry.ts";
 
 /** The result of a get. */
 export interface GetOutcome {

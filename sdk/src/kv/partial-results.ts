@@ -1,8 +1,8 @@
-import { withUnknownOutcome } from "../errors/error-class.js";
-import { TooLarge } from "../errors/quorate-error.js";
-import type { DeleteOutcome, TxnOutcome } from "./outcome.js";
-import type { TxnBranches } from "./txn.js";
-import { failOnRead } from "./unreadable-field.js";
+import { withUnknownOutcome } from "../errors/error-class.ts";
+import { TooLarge } from "../errors/quorate-error.ts";
+import type { DeleteOutcome, TxnOutcome } from "./outcome.ts";
+import type { TxnBranches } from "./txn.ts";
+import { failOnRead } from "./unreadable-field.ts";
 
 // A write has one response, so the entries that it returns may not all fit. The call cannot fail then, because
 // it has been applied. Reading the incomplete field fails instead.

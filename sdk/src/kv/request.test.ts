@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { fenceOf } from "./request.js";
+import { fenceOf } from "./request.ts";
 
 const a = { key: "/a", token: 1 };
 const b = { key: "/b", token: 2, shared: true };

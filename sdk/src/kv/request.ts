@@ -10,11 +10,11 @@ import {
   Relation,
   type TxnOperation,
   type TxnRequest,
-} from "@quorate/proto";
-import { InvalidArgument } from "../errors/quorate-error.js";
-import { ABSENT_LEASE_ID } from "../errors/ttl-unsupported.js";
-import { locksOf } from "./joint-fence.js";
-import { wireLeaseId } from "./lease-id.js";
+} from "#proto";
+import { InvalidArgument } from "../errors/quorate-error.ts";
+import { ABSENT_LEASE_ID } from "../errors/ttl-unsupported.ts";
+import { locksOf } from "./joint-fence.ts";
+import { wireLeaseId } from "./lease-id.ts";
 import type {
   DeleteFields,
   GetOptions,
@@ -22,8 +22,8 @@ import type {
   MutationOptions,
   PutFields,
   ReadOptions,
-} from "./options.js";
-import type { RecipeTxn, Relation as RelationName, TxnCompare, TxnOp } from "./txn.js";
+} from "./options.ts";
+import type { RecipeTxn, Relation as RelationName, TxnCompare, TxnOp } from "./txn.ts";
 
 // Messages are built as object literals, which is several times faster than create(). The compiler checks
 // that no field is missing.

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
-import { BadArgument, unexpected } from "../arguments/bad-argument.js";
-import { argument, type Call, call, options } from "../arguments/call.js";
-import { condition, type OptionReader, optionsOf } from "../arguments/option-reader.js";
+import { BadArgument, unexpected } from "../arguments/bad-argument.ts";
+import { argument, type Call, call, options } from "../arguments/call.ts";
+import { condition, type OptionReader, optionsOf } from "../arguments/option-reader.ts";
 import {
   bytesOrText,
   flag,
@@ -12,12 +12,12 @@ import {
   readAt,
   text,
   wholeNumber,
-} from "../arguments/readers.js";
-import { unknownOption } from "../arguments/unknown-option.js";
-import { bounds } from "../bounds.js";
-import { InvalidArgument } from "../errors/quorate-error.js";
-import { deleteFields, mutationOptions, notInTxn, putFields, txnListOptions } from "./option-readers.js";
-import type { MutationOptions } from "./options.js";
+} from "../arguments/readers.ts";
+import { unknownOption } from "../arguments/unknown-option.ts";
+import { bounds } from "../bounds.ts";
+import { InvalidArgument } from "../errors/quorate-error.ts";
+import { deleteFields, mutationOptions, notInTxn, putFields, txnListOptions } from "./option-readers.ts";
+import type { MutationOptions } from "./options.ts";
 import {
   type CompareTarget,
   putOperation,
@@ -25,7 +25,7 @@ import {
   type TxnCompare,
   type TxnOp,
   type TxnSpec,
-} from "./txn.js";
+} from "./txn.ts";
 
 const relation = oneOf("equal", "not-equal", "less", "greater");
 const attribute = oneOf("value", "version", "createRevision", "modRevision", "lease");

@@ -1,4 +1,4 @@
-import type { DeleteFields, LeaseChoice, ListOptions, MutationOptions, PutFields } from "./options.js";
+import type { DeleteFields, LeaseChoice, ListOptions, MutationOptions, PutFields } from "./options.ts";
 
 /** The relation a key's attribute must have to the given value. */
 export type Relation = "equal" | "not-equal" | "less" | "greater";

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { Compacted } from "../errors/quorate-error.js";
-import { Entry } from "./entry.js";
-import type { ListOptions, ReadOptions } from "./options.js";
-import type { Listing } from "./outcome.js";
-import { type WalkedClient, walkSubtree } from "./walk.js";
+import { Compacted } from "../errors/quorate-error.ts";
+import { Entry } from "./entry.ts";
+import type { ListOptions, ReadOptions } from "./options.ts";
+import type { Listing } from "./outcome.ts";
+import { type WalkedClient, walkSubtree } from "./walk.ts";
 
 /** A stub with two entries per page, and a history that can be compacted. */
 class Pages implements WalkedClient {

@@ -1,12 +1,12 @@
-import { wholeStore } from "../arguments/whole-store.js";
-import { bounds } from "../bounds.js";
-import { inCall } from "../errors/in-call.js";
-import { Compacted, PermissionDenied } from "../errors/quorate-error.js";
-import { Handle } from "../process/handle.js";
-import { interruptible } from "../process/interruptible-generator.js";
-import type { Entry } from "./entry.js";
-import type { GetOptions, ListOptions, ReadOptions } from "./options.js";
-import type { Listing } from "./outcome.js";
+import { wholeStore } from "../arguments/whole-store.ts";
+import { bounds } from "../bounds.ts";
+import { inCall } from "../errors/in-call.ts";
+import { Compacted, PermissionDenied } from "../errors/quorate-error.ts";
+import { Handle } from "../process/handle.ts";
+import { interruptible } from "../process/interruptible-generator.ts";
+import type { Entry } from "./entry.ts";
+import type { GetOptions, ListOptions, ReadOptions } from "./options.ts";
+import type { Listing } from "./outcome.ts";
 
 /** Options of `walk`. */
 export type WalkOptions = Omit<ListOptions, "recursive" | "limit" | "after">;

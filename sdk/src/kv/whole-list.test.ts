@@ -1,8 +1,8 @@
 import { describe, expect, it, vi } from "vitest";
-import { scriptedCluster } from "../../test-support/scripted-cluster.js";
-import { Compacted } from "../errors/quorate-error.js";
-import { op } from "./op.js";
-import { wholeList } from "./whole-list.js";
+import { scriptedCluster } from "../../test-support/scripted-cluster.ts";
+import { Compacted } from "../errors/quorate-error.ts";
+import { op } from "./op.ts";
+import { wholeList } from "./whole-list.ts";
 
 const { startNode, open } = scriptedCluster();
 

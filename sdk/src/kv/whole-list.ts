@@ -1,8 +1,8 @@
 import { minRevisionFor } from "#common/recipes/lock-contenders";
-import { Compacted, TooLarge } from "../errors/quorate-error.js";
-import { timeLeft } from "../process/time-left.js";
-import type { ListOptions } from "./options.js";
-import type { ListedNode, Listing } from "./outcome.js";
+import { Compacted, TooLarge } from "../errors/quorate-error.ts";
+import { timeLeft } from "../process/time-left.ts";
+import type { ListOptions } from "./options.ts";
+import type { ListedNode, Listing } from "./outcome.ts";
 
 /** The most nodes that a list without a limit keeps in memory. */
 const NODES_MAX = 100_000;

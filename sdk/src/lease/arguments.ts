@@ -1,9 +1,9 @@
-import { argument, call, options } from "../arguments/call.js";
-import { fieldsOf, optionsOf } from "../arguments/option-reader.js";
-import { callOptions } from "../arguments/parameters.js";
-import { absolutePath, flag, positiveNumber, text } from "../arguments/readers.js";
-import { leaseIdReader, mutationOptions } from "../kv/option-readers.js";
-import type { LeaseStatusOptions, SavedLease, SaveLeasesOptions } from "./leases.js";
+import { argument, call, options } from "../arguments/call.ts";
+import { fieldsOf, optionsOf } from "../arguments/option-reader.ts";
+import { callOptions } from "../arguments/parameters.ts";
+import { absolutePath, flag, positiveNumber, text } from "../arguments/readers.ts";
+import { leaseIdReader, mutationOptions } from "../kv/option-readers.ts";
+import type { LeaseStatusOptions, SavedLease, SaveLeasesOptions } from "./leases.ts";
 
 /** Validates a lease ID argument. */
 export const leaseId = argument("id", leaseIdReader);

@@ -1,20 +1,20 @@
 import { createServer, type Server, type Socket } from "node:net";
-import { ErrorCode } from "@quorate/proto";
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { eventually } from "../../../test/eventually.js";
-import { unusedPort } from "../../../test/free-ports.js";
-import { expectWarnings } from "../../../test/warnings.js";
-import { scriptedCluster } from "../../test-support/scripted-cluster.js";
-import type { ScriptedNode } from "../../test-support/scripted-node.js";
-import { steadyClock } from "../../test-support/steady-clock.js";
-import { Connections } from "../connection/connections.js";
-import * as channels from "../endpoints/channel.js";
-import { EndpointPool } from "../endpoints/endpoint-pool.js";
-import { HistoryBinding } from "../endpoints/history-binding.js";
-import { HistoryChanged } from "../errors/quorate-error.js";
-import { KeepAlives } from "./keep-alives.js";
-import { keepLeaseAlive } from "./lease-calls.js";
-import { LeaseKeeper } from "./lease-keeper.js";
+import { ErrorCode } from "#proto";
+import { eventually } from "../../../test/eventually.ts";
+import { unusedPort } from "../../../test/free-ports.ts";
+import { expectWarnings } from "../../../test/warnings.ts";
+import { scriptedCluster } from "../../test-support/scripted-cluster.ts";
+import type { ScriptedNode } from "../../test-support/scripted-node.ts";
+import { steadyClock } from "../../test-support/steady-clock.ts";
+import { Connections } from "../connection/connections.ts";
+import * as channels from "../endpoints/channel.ts";
+import { EndpointPool } from "../endpoints/endpoint-pool.ts";
+import { HistoryBinding } from "../endpoints/history-binding.ts";
+import { HistoryChanged } from "../errors/quorate-error.ts";
+import { KeepAlives } from "./keep-alives.ts";
+import { keepLeaseAlive } from "./lease-calls.ts";
+import { LeaseKeeper } from "./lease-keeper.ts";
 
 steadyClock();
 

@@ -1,16 +1,16 @@
-import type { Connections } from "../connection/connections.js";
-import type { SessionSearch } from "../connection/session-search.js";
-import type { EndpointPool } from "../endpoints/endpoint-pool.js";
-import { prefetchNames } from "../endpoints/name-resolver.js";
-import { Closed } from "../errors/quorate-error.js";
-import type { CallFailure } from "../errors/wire-error.js";
-import type { LeaseId } from "../kv/lease-id.js";
-import type { BackoffOptions } from "../process/backoff.js";
-import { BatchTimer } from "./batch-timer.js";
-import { KeepAliveCalls, LEASES_MAX } from "./keep-alive-calls.js";
-import { leaseId } from "./lease-calls.js";
-import { PendingRenewal, type StreamRenewal } from "./pending-renewal.js";
-import type { Renewal, Renewer, RenewOptions } from "./renewer.js";
+import type { Connections } from "../connection/connections.ts";
+import type { SessionSearch } from "../connection/session-search.ts";
+import type { EndpointPool } from "../endpoints/endpoint-pool.ts";
+import { prefetchNames } from "../endpoints/name-resolver.ts";
+import { Closed } from "../errors/quorate-error.ts";
+import type { CallFailure } from "../errors/wire-error.ts";
+import type { LeaseId } from "../kv/lease-id.ts";
+import type { BackoffOptions } from "../process/backoff.ts";
+import { BatchTimer } from "./batch-timer.ts";
+import { KeepAliveCalls, LEASES_MAX } from "./keep-alive-calls.ts";
+import { leaseId } from "./lease-calls.ts";
+import { PendingRenewal, type StreamRenewal } from "./pending-renewal.ts";
+import type { Renewal, Renewer, RenewOptions } from "./renewer.ts";
 
 /** The result of a keepalive: the TTLs in order, with 0 for a lease that does not exist, or the failure. */
 export type StreamKeepAliveResult = readonly number[] | CallFailure;

@@ -1,12 +1,12 @@
-import type { Fence } from "@quorate/proto";
-import { bounds } from "../bounds.js";
-import { type OperationRunner, unexpectedResponse } from "../calls/operation.js";
-import { InvalidArgument, LeaseNotFound } from "../errors/quorate-error.js";
-import { type LeaseId, wireLeaseId } from "../kv/lease-id.js";
-import type { MutationOptions } from "../kv/options.js";
-import { fenceOf, int64 } from "../kv/request.js";
-import type { SavedLease } from "./leases.js";
-import type { Renewer, RenewOptions } from "./renewer.js";
+import type { Fence } from "#proto";
+import { bounds } from "../bounds.ts";
+import { type OperationRunner, unexpectedResponse } from "../calls/operation.ts";
+import { InvalidArgument, LeaseNotFound } from "../errors/quorate-error.ts";
+import { type LeaseId, wireLeaseId } from "../kv/lease-id.ts";
+import type { MutationOptions } from "../kv/options.ts";
+import { fenceOf, int64 } from "../kv/request.ts";
+import type { SavedLease } from "./leases.ts";
+import type { Renewer, RenewOptions } from "./renewer.ts";
 
 /** The server's response to a lease grant. */
 export interface Granted {

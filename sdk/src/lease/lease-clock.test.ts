@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { LeaseClock } from "./lease-clock.js";
+import { LeaseClock } from "./lease-clock.ts";
 
 describe("a lease clock", () => {
   let nowMs = 0;

@@ -1,4 +1,4 @@
-import { SleepMeter } from "../process/sleep-meter.js";
+import { SleepMeter } from "../process/sleep-meter.ts";
 
 /**
  * The interval between clock checks in milliseconds, which bounds how late a lapse is reported after a

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { LeaseKeeper } from "./lease-keeper.js";
-import type { Renewer } from "./renewer.js";
+import { LeaseKeeper } from "./lease-keeper.ts";
+import type { Renewer } from "./renewer.ts";
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());

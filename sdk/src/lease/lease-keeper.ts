@@ -1,10 +1,10 @@
-import { bounds } from "../bounds.js";
-import { mostInformativeError } from "../errors/most-informative-error.js";
-import type { HistoryChanged, QuorateError } from "../errors/quorate-error.js";
-import { elapsedMs } from "../process/elapsed.js";
-import { processWide } from "../process/process-wide.js";
-import { LeaseClock, type SharedValidity } from "./lease-clock.js";
-import type { Renewer } from "./renewer.js";
+import { bounds } from "../bounds.ts";
+import { mostInformativeError } from "../errors/most-informative-error.ts";
+import type { HistoryChanged, QuorateError } from "../errors/quorate-error.ts";
+import { elapsedMs } from "../process/elapsed.ts";
+import { processWide } from "../process/process-wide.ts";
+import { LeaseClock, type SharedValidity } from "./lease-clock.ts";
+import type { Renewer } from "./renewer.ts";
 
 /** Keepalives per TTL: one may be lost and the next still comes in time. */
 const KEEP_ALIVES_PER_TTL = 3;

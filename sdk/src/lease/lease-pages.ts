@@ -3,16 +3,16 @@ import {
   type LeaseInfo as LeaseMessage,
   LeaseService,
   type TimeToLiveResponse,
-} from "@quorate/proto";
-import { bounds } from "../bounds.js";
-import { type OperationRunner, unexpectedResponse } from "../calls/operation.js";
-import type { UnaryCalls } from "../calls/unary-runner.js";
-import { exactLeaseId, type LeaseId } from "../kv/lease-id.js";
-import { int64, wirePath } from "../kv/request.js";
-import type { CallOptions } from "../process/call-options.js";
-import { interruptible } from "../process/interruptible-generator.js";
-import { leaseId } from "./lease-calls.js";
-import type { LeaseInfo, LeaseStatus, LeaseStatusOptions, SavedLease, SaveLeasesOptions } from "./leases.js";
+} from "#proto";
+import { bounds } from "../bounds.ts";
+import { type OperationRunner, unexpectedResponse } from "../calls/operation.ts";
+import type { UnaryCalls } from "../calls/unary-runner.ts";
+import { exactLeaseId, type LeaseId } from "../kv/lease-id.ts";
+import { int64, wirePath } from "../kv/request.ts";
+import type { CallOptions } from "../process/call-options.ts";
+import { interruptible } from "../process/interruptible-generator.ts";
+import { leaseId } from "./lease-calls.ts";
+import type { LeaseInfo, LeaseStatus, LeaseStatusOptions, SavedLease, SaveLeasesOptions } from "./leases.ts";
 
 const { leases: method } = grpcServiceDefinition(LeaseService);
 

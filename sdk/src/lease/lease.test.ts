@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { eventually } from "../../../test/eventually.js";
-import { scriptedCluster } from "../../test-support/scripted-cluster.js";
-import { steadyClock } from "../../test-support/steady-clock.js";
+import { eventually } from "../../../test/eventually.ts";
+import { scriptedCluster } from "../../test-support/scripted-cluster.ts";
+import { steadyClock } from "../../test-support/steady-clock.ts";
 
 steadyClock();
 

@@ -1,19 +1,19 @@
-import type { OperationRunner } from "../calls/operation.js";
-import { inCall } from "../errors/in-call.js";
+import type { OperationRunner } from "../calls/operation.ts";
+import { inCall } from "../errors/in-call.ts";
 import {
   Closed,
   HistoryChanged,
   LeaseNotFound,
   QuorateError,
   SessionExpired,
-} from "../errors/quorate-error.js";
-import type { MutationOptions } from "../kv/options.js";
-import { Handle } from "../process/handle.js";
-import { lazyAbortController } from "../process/lazy-abort-controller.js";
-import { leaseCalls } from "./arguments.js";
-import { grantLease, revokeLease } from "./lease-calls.js";
-import { LeaseKeeper } from "./lease-keeper.js";
-import type { Renewer } from "./renewer.js";
+} from "../errors/quorate-error.ts";
+import type { MutationOptions } from "../kv/options.ts";
+import { Handle } from "../process/handle.ts";
+import { lazyAbortController } from "../process/lazy-abort-controller.ts";
+import { leaseCalls } from "./arguments.ts";
+import { grantLease, revokeLease } from "./lease-calls.ts";
+import { LeaseKeeper } from "./lease-keeper.ts";
+import type { Renewer } from "./renewer.ts";
 
 /**
  * A lease. Its keys are deleted together when it expires or is revoked. The client renews it until it is

@@ -1,7 +1,7 @@
-import type { LeaseId } from "../kv/lease-id.js";
-import type { MutationOptions } from "../kv/options.js";
-import type { ClientInfo } from "../options/client-info.js";
-import type { CallOptions } from "../process/call-options.js";
+import type { LeaseId } from "../kv/lease-id.ts";
+import type { MutationOptions } from "../kv/options.ts";
+import type { ClientInfo } from "../options/client-info.ts";
+import type { CallOptions } from "../process/call-options.ts";
 
 /** A lease or session in a list. */
 export interface LeaseInfo {

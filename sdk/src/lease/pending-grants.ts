@@ -1,4 +1,4 @@
-import { processWide } from "../process/process-wide.js";
+import { processWide } from "../process/process-wide.ts";
 
 /** The nodes to which a client sends its requests. */
 export interface GrantTarget {

@@ -1,9 +1,9 @@
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { FleetPacing } from "../endpoints/fleet-pacing.js";
-import { type QuorateError, Unavailable } from "../errors/quorate-error.js";
-import { LeaseKeeper } from "./lease-keeper.js";
-import { PendingRenewal } from "./pending-renewal.js";
-import type { Renewer } from "./renewer.js";
+import { FleetPacing } from "../endpoints/fleet-pacing.ts";
+import { type QuorateError, Unavailable } from "../errors/quorate-error.ts";
+import { LeaseKeeper } from "./lease-keeper.ts";
+import { PendingRenewal } from "./pending-renewal.ts";
+import type { Renewer } from "./renewer.ts";
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());

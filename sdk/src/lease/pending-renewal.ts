@@ -1,15 +1,15 @@
-import type { SessionSearch } from "../connection/session-search.js";
-import type { FleetPacing } from "../endpoints/fleet-pacing.js";
-import { mayBeForeign } from "../endpoints/rejections.js";
-import { duration } from "../errors/duration.js";
-import { gaveUp } from "../errors/give-up.js";
-import { mostInformativeError } from "../errors/most-informative-error.js";
-import { Cancelled, HistoryChanged, type QuorateError } from "../errors/quorate-error.js";
-import { onceAborted } from "../process/abort-listeners.js";
-import { type BackoffOptions, backoffMs } from "../process/backoff.js";
-import { Deadline } from "../process/deadline.js";
-import type { CalledRenewal } from "./keep-alive-calls.js";
-import type { Renewal, RenewOptions } from "./renewer.js";
+import type { SessionSearch } from "../connection/session-search.ts";
+import type { FleetPacing } from "../endpoints/fleet-pacing.ts";
+import { mayBeForeign } from "../endpoints/rejections.ts";
+import { duration } from "../errors/duration.ts";
+import { gaveUp } from "../errors/give-up.ts";
+import { mostInformativeError } from "../errors/most-informative-error.ts";
+import { Cancelled, HistoryChanged, type QuorateError } from "../errors/quorate-error.ts";
+import { onceAborted } from "../process/abort-listeners.ts";
+import { type BackoffOptions, backoffMs } from "../process/backoff.ts";
+import { Deadline } from "../process/deadline.ts";
+import type { CalledRenewal } from "./keep-alive-calls.ts";
+import type { Renewal, RenewOptions } from "./renewer.ts";
 
 /** Errors that every node of the lease's cluster would return. */
 const final: ReadonlySet<string> = new Set(["INVALID_ARGUMENT", "TOO_LARGE", "PERMISSION_DENIED"]);

@@ -1,9 +1,9 @@
-import type { OperationRunner } from "../calls/operation.js";
-import { Closed } from "../errors/quorate-error.js";
-import type { MutationOptions } from "../kv/options.js";
-import { Lease } from "./lease.js";
-import { type GrantTarget, whileGranting } from "./pending-grants.js";
-import type { Renewer } from "./renewer.js";
+import type { OperationRunner } from "../calls/operation.ts";
+import { Closed } from "../errors/quorate-error.ts";
+import type { MutationOptions } from "../kv/options.ts";
+import { Lease } from "./lease.ts";
+import { type GrantTarget, whileGranting } from "./pending-grants.ts";
+import type { Renewer } from "./renewer.ts";
 
 /** The leases that a client renews until they end or it is closed. */
 export class RenewedLeases {

@@ -1,6 +1,6 @@
-import type { HistoryChanged, QuorateError } from "../errors/quorate-error.js";
-import type { LeaseId } from "../kv/lease-id.js";
-import type { CallOptions } from "../process/call-options.js";
+import type { HistoryChanged, QuorateError } from "../errors/quorate-error.ts";
+import type { LeaseId } from "../kv/lease-id.ts";
+import type { CallOptions } from "../process/call-options.ts";
 
 /** The result of a keepalive. */
 export interface Renewal {

@@ -1,8 +1,8 @@
-import type { TokenSource } from "../endpoints/bearer.js";
-import type { TlsOptions, TlsProvider, TlsSource } from "../endpoints/tls-source.js";
-import type { BackoffOptions } from "../process/backoff.js";
-import { warn } from "../process/warning.js";
-import { type ClientInfo, ownClientInfo } from "./client-info.js";
+import type { TokenSource } from "../endpoints/bearer.ts";
+import type { TlsOptions, TlsProvider, TlsSource } from "../endpoints/tls-source.ts";
+import type { BackoffOptions } from "../process/backoff.ts";
+import { warn } from "../process/warning.ts";
+import { type ClientInfo, ownClientInfo } from "./client-info.ts";
 
 /**
  * The state of a client. `connected`: operations are being sent. `suspended`: the client is reconnecting, or

@@ -1,7 +1,7 @@
 import { getEventListeners } from "node:events";
 import { expect, it } from "vitest";
-import { promotedShare } from "../../test-support/promoted-share.js";
-import { onAbort } from "./abort-listeners.js";
+import { promotedShare } from "../../test-support/promoted-share.ts";
+import { onAbort } from "./abort-listeners.ts";
 
 it("notifies all subscribers through one abort listener, which is removed with the last subscriber", () => {
   const controller = new AbortController();

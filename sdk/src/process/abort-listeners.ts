@@ -1,4 +1,4 @@
-import { Listeners } from "./listeners.js";
+import { Listeners } from "./listeners.ts";
 
 /** The listeners of one signal. */
 interface Callbacks {

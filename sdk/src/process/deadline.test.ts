@@ -1,7 +1,7 @@
 import { connect, createServer, type Server, type Socket } from "node:net";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { standStill } from "../../test-support/standstill.js";
-import { CATCH_UP_MAX_MS, Deadline, DeadlineTicks } from "./deadline.js";
+import { standStill } from "../../test-support/standstill.ts";
+import { CATCH_UP_MAX_MS, Deadline, DeadlineTicks } from "./deadline.ts";
 
 describe("a deadline", () => {
   beforeEach(() => {

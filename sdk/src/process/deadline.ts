@@ -1,5 +1,5 @@
-import { clearImmediately, immediately } from "./immediate.js";
-import { after, type LongTimer } from "./long-timer.js";
+import { clearImmediately, immediately } from "./immediate.ts";
+import { after, type LongTimer } from "./long-timer.ts";
 
 /** A timer this late indicates a process pause, since even a busy event-loop iteration is shorter. */
 const PROCESS_PAUSE_MS = 50;

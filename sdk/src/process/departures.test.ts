@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { Unavailable } from "../errors/quorate-error.js";
-import { Departures } from "./departures.js";
+import { Unavailable } from "../errors/quorate-error.ts";
+import { Departures } from "./departures.ts";
 
 beforeEach(() => {
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] });

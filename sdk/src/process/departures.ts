@@ -1,5 +1,5 @@
-import type { QuorateError } from "../errors/quorate-error.js";
-import { untilDeadline } from "./timeout.js";
+import type { QuorateError } from "../errors/quorate-error.ts";
+import { untilDeadline } from "./timeout.ts";
 
 /**
  * Limits how long a client's handles (locks, registrations, messages …) wait for their release to be

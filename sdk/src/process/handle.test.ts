@@ -1,6 +1,6 @@
 import { inspect } from "node:util";
 import { expect, it } from "vitest";
-import { Handle } from "./handle.js";
+import { Handle } from "./handle.ts";
 
 class Door extends Handle {
   readonly #open = true;

@@ -1,4 +1,4 @@
-import { matchAcrossCopies } from "../errors/error-class.js";
+import { matchAcrossCopies } from "../errors/error-class.ts";
 
 /**
  * The symbol for customizing `console.log` output in Node.js. It is taken from the global symbol registry to

@@ -1,6 +1,6 @@
 import { getEventListeners } from "node:events";
 import { expect, it } from "vitest";
-import { interruptible } from "./interruptible-generator.js";
+import { interruptible } from "./interruptible-generator.ts";
 
 /** Yields 1, then waits for ever. */
 async function* yieldOnceAndWait(

@@ -1,4 +1,4 @@
-import { onAbort } from "./abort-listeners.js";
+import { onAbort } from "./abort-listeners.ts";
 
 /**
  * An async generator whose `return()` takes effect while it is waiting. A native generator handles `return()`

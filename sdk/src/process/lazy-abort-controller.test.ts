@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { lazyAbortController } from "./lazy-abort-controller.js";
+import { lazyAbortController } from "./lazy-abort-controller.ts";
 
 it("a lazily checked signal is up to date through every accessor before any timer fires", () => {
   const reason = new Error("lost");

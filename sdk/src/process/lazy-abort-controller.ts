@@ -1,4 +1,4 @@
-import { inContextOf } from "./work-context.js";
+import { inContextOf } from "./work-context.ts";
 
 const CHECK = Symbol("check");
 

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { Listeners } from "./listeners.js";
+import { Listeners } from "./listeners.ts";
 
 it("calls the remaining listeners in order, however often the others are removed", () => {
   const listeners = new Listeners<string>();

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { after } from "./long-timer.js";
+import { after } from "./long-timer.ts";
 
 const DAY_MS = 24 * 60 * 60 * 1_000;
 

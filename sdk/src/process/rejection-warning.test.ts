@@ -1,6 +1,6 @@
 import { afterEach, expect, it, vi } from "vitest";
-import { NoQuorum, QuotaExceeded } from "../errors/quorate-error.js";
-import { RejectionWarning, WARN_AFTER_MS } from "./rejection-warning.js";
+import { NoQuorum, QuotaExceeded } from "../errors/quorate-error.ts";
+import { RejectionWarning, WARN_AFTER_MS } from "./rejection-warning.ts";
 
 afterEach(() => {
   vi.useRealTimers();

@@ -1,6 +1,6 @@
-import { isDenied } from "../errors/classification.js";
-import type { QuorateError } from "../errors/quorate-error.js";
-import { warn } from "./warning.js";
+import { isDenied } from "../errors/classification.ts";
+import type { QuorateError } from "../errors/quorate-error.ts";
+import { warn } from "./warning.ts";
 
 /**
  * How long attempts must be rejected before a warning, in milliseconds. This gives compaction time to free

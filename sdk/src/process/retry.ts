@@ -1,9 +1,9 @@
-import { bounds } from "../bounds.js";
-import { isTemporary } from "../errors/classification.js";
-import { FutureRevision } from "../errors/quorate-error.js";
-import { onceAborted } from "./abort-listeners.js";
-import { type BackoffOptions, backoffMs } from "./backoff.js";
-import { Deadline } from "./deadline.js";
+import { bounds } from "../bounds.ts";
+import { isTemporary } from "../errors/classification.ts";
+import { FutureRevision } from "../errors/quorate-error.ts";
+import { onceAborted } from "./abort-listeners.ts";
+import { type BackoffOptions, backoffMs } from "./backoff.ts";
+import { Deadline } from "./deadline.ts";
 
 /**
  * The delay before retrying after a transient error, in milliseconds. An election takes several times as

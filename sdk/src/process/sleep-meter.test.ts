@@ -1,5 +1,5 @@
 import { beforeEach, expect, it } from "vitest";
-import { SleepMeter } from "./sleep-meter.js";
+import { SleepMeter } from "./sleep-meter.ts";
 
 let monotonicMs: number;
 let wallMs: number;

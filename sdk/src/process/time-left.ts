@@ -1,4 +1,4 @@
-import type { CallOptions } from "./call-options.js";
+import type { CallOptions } from "./call-options.ts";
 
 /**
  * Returns a function that gives the remaining part of a timeout shared by several calls. Without a timeout,

@@ -1,9 +1,9 @@
-import { duration } from "../errors/duration.js";
-import { gaveUp } from "../errors/give-up.js";
-import { Cancelled, type QuorateError } from "../errors/quorate-error.js";
-import { onAbort, onceAborted } from "./abort-listeners.js";
-import type { CallOptions } from "./call-options.js";
-import { Deadline } from "./deadline.js";
+import { duration } from "../errors/duration.ts";
+import { gaveUp } from "../errors/give-up.ts";
+import { Cancelled, type QuorateError } from "../errors/quorate-error.ts";
+import { onAbort, onceAborted } from "./abort-listeners.ts";
+import type { CallOptions } from "./call-options.ts";
+import { Deadline } from "./deadline.ts";
 
 /** Waits for `work` until `timeoutMs` elapses or the signal is aborted. Does not cancel `work`. */
 export function untilDeadline<T>(

@@ -1,10 +1,10 @@
 import { expect, it, vi } from "vitest";
-import { allowWarnings } from "../../../test/warnings.js";
-import { scriptedCluster } from "../../test-support/scripted-cluster.js";
-import { clientCalls } from "../client/arguments.js";
-import { HistoryChanged } from "../errors/quorate-error.js";
-import { op } from "../kv/op.js";
-import { CallBoundary } from "./call-boundary.js";
+import { allowWarnings } from "../../../test/warnings.ts";
+import { scriptedCluster } from "../../test-support/scripted-cluster.ts";
+import { clientCalls } from "../client/arguments.ts";
+import { HistoryChanged } from "../errors/quorate-error.ts";
+import { op } from "../kv/op.ts";
+import { CallBoundary } from "./call-boundary.ts";
 
 const { startNode, open } = scriptedCluster();
 const work = () => undefined;

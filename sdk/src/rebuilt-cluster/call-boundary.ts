@@ -1,5 +1,5 @@
-import type { ErrorBoundary } from "../errors/error-boundary.js";
-import { HistoryChanged } from "../errors/quorate-error.js";
+import type { ErrorBoundary } from "../errors/error-boundary.ts";
+import { HistoryChanged } from "../errors/quorate-error.ts";
 
 /**
  * Observes the errors of the calls and watches that are bound to the client's own history. If one of them

@@ -1,16 +1,16 @@
-import type { AuthClient } from "../auth/auth-client.js";
-import type { UnaryRunner } from "../calls/unary-runner.js";
-import type { ClusterClient } from "../cluster/cluster-client.js";
-import type { NodeStatus } from "../cluster/node-status.js";
-import type { EndpointPool } from "../endpoints/endpoint-pool.js";
-import type { HistoryChanged } from "../errors/quorate-error.js";
-import { KvClient } from "../kv/kv-client.js";
-import { leaseStatus } from "../lease/lease-pages.js";
-import type { ClientOptions } from "../options/options.js";
-import type { CacheSource } from "../recipes/cache/subtree-feed.js";
-import type { CallBoundary } from "./call-boundary.js";
-import { HistorySuccession } from "./history-succession.js";
-import { type ClientSessions, RegistrationSessions } from "./registration-sessions.js";
+import type { AuthClient } from "../auth/auth-client.ts";
+import type { UnaryRunner } from "../calls/unary-runner.ts";
+import type { ClusterClient } from "../cluster/cluster-client.ts";
+import type { NodeStatus } from "../cluster/node-status.ts";
+import type { EndpointPool } from "../endpoints/endpoint-pool.ts";
+import type { HistoryChanged } from "../errors/quorate-error.ts";
+import { KvClient } from "../kv/kv-client.ts";
+import { leaseStatus } from "../lease/lease-pages.ts";
+import type { ClientOptions } from "../options/options.ts";
+import type { CacheSource } from "../recipes/cache/subtree-feed.ts";
+import type { CallBoundary } from "./call-boundary.ts";
+import { HistorySuccession } from "./history-succession.ts";
+import { type ClientSessions, RegistrationSessions } from "./registration-sessions.ts";
 
 /** How long a probe for the client's own history waits: enough to get past an endpoint that hangs. */
 const PROBE_TIMEOUT_MS = 2_000;

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { collectWarnings } from "../../../test/warnings.js";
-import { HistoryChanged, NoQuorum, Unavailable } from "../errors/quorate-error.js";
-import { HistorySuccession } from "./history-succession.js";
+import { collectWarnings } from "../../../test/warnings.ts";
+import { HistoryChanged, NoQuorum, Unavailable } from "../errors/quorate-error.ts";
+import { HistorySuccession } from "./history-succession.ts";
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());

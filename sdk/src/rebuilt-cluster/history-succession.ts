@@ -1,9 +1,9 @@
-import { bounds } from "../bounds.js";
-import { isRollback } from "../errors/classification.js";
-import { HistoryChanged } from "../errors/quorate-error.js";
-import { jitteredMs } from "../process/backoff.js";
-import { pauseUnlessAborted } from "../process/retry.js";
-import { warn } from "../process/warning.js";
+import { bounds } from "../bounds.ts";
+import { isRollback } from "../errors/classification.ts";
+import { HistoryChanged } from "../errors/quorate-error.ts";
+import { jitteredMs } from "../process/backoff.ts";
+import { pauseUnlessAborted } from "../process/retry.ts";
+import { warn } from "../process/warning.ts";
 
 /** How many probes must find only another history before it is followed, and the pause between them. */
 const PROBES = 3;

@@ -1,13 +1,13 @@
-import { ErrorCode } from "@quorate/proto";
 import { describe, expect, it } from "vitest";
-import { eventually } from "../../../test/eventually.js";
-import { expectWarnings } from "../../../test/warnings.js";
-import { FakeLink } from "../../test-support/fake-link.js";
-import { scriptedCluster } from "../../test-support/scripted-cluster.js";
-import type { ScriptedNode } from "../../test-support/scripted-node.js";
-import { steadyClock } from "../../test-support/steady-clock.js";
-import { elapsedMs } from "../process/elapsed.js";
-import { pause } from "../process/retry.js";
+import { ErrorCode } from "#proto";
+import { eventually } from "../../../test/eventually.ts";
+import { expectWarnings } from "../../../test/warnings.ts";
+import { FakeLink } from "../../test-support/fake-link.ts";
+import { scriptedCluster } from "../../test-support/scripted-cluster.ts";
+import type { ScriptedNode } from "../../test-support/scripted-node.ts";
+import { steadyClock } from "../../test-support/steady-clock.ts";
+import { elapsedMs } from "../process/elapsed.ts";
+import { pause } from "../process/retry.ts";
 
 steadyClock();
 const { startStore, startNode, open } = scriptedCluster();

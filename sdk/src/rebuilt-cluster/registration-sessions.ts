@@ -1,15 +1,15 @@
-import { isFinal } from "../errors/classification.js";
-import { HistoryChanged, QuorateError, SessionExpired } from "../errors/quorate-error.js";
-import type { CallOptions } from "../process/call-options.js";
-import type { Departures } from "../process/departures.js";
-import { pauseUnlessAborted, RejectionBackoff } from "../process/retry.js";
-import { unlessAborted } from "../process/timeout.js";
-import type { CacheSource } from "../recipes/cache/subtree-feed.js";
-import { PersistentKey } from "../recipes/discovery/persistent-key.js";
-import type { SessionClient, SessionSource } from "../recipes/ownership/queue-client.js";
-import type { RunningWork } from "../recipes/ownership/running-work.js";
-import type { Session } from "../session/session.js";
-import type { CallBoundary } from "./call-boundary.js";
+import { isFinal } from "../errors/classification.ts";
+import { HistoryChanged, QuorateError, SessionExpired } from "../errors/quorate-error.ts";
+import type { CallOptions } from "../process/call-options.ts";
+import type { Departures } from "../process/departures.ts";
+import { pauseUnlessAborted, RejectionBackoff } from "../process/retry.ts";
+import { unlessAborted } from "../process/timeout.ts";
+import type { CacheSource } from "../recipes/cache/subtree-feed.ts";
+import { PersistentKey } from "../recipes/discovery/persistent-key.ts";
+import type { SessionClient, SessionSource } from "../recipes/ownership/queue-client.ts";
+import type { RunningWork } from "../recipes/ownership/running-work.ts";
+import type { Session } from "../session/session.ts";
+import type { CallBoundary } from "./call-boundary.ts";
 
 /** How often the error of a lapsed session is examined, in milliseconds. */
 const LAPSED_POLL_MS = 500;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { eventually } from "../../../test/eventually.js";
-import { collectWarnings } from "../../../test/warnings.js";
+import { eventually } from "../../../test/eventually.ts";
+import { collectWarnings } from "../../../test/warnings.ts";
 import {
   alternateClusters,
   missing,
@@ -9,10 +9,10 @@ import {
   replaceableClusters,
   schemas,
   token,
-} from "../../test-support/replaceable-clusters.js";
-import { steadyClock } from "../../test-support/steady-clock.js";
-import type { Quorate } from "../client/quorate.js";
-import { HistoryChanged } from "../errors/quorate-error.js";
+} from "../../test-support/replaceable-clusters.ts";
+import { steadyClock } from "../../test-support/steady-clock.ts";
+import type { Quorate } from "../client/quorate.ts";
+import { HistoryChanged } from "../errors/quorate-error.ts";
 
 steadyClock();
 const clusters = replaceableClusters();

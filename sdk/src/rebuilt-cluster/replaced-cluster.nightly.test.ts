@@ -1,6 +1,6 @@
 import { it } from "vitest";
-import { alternateClusters, replaceableClusters } from "../../test-support/replaceable-clusters.js";
-import { steadyClock } from "../../test-support/steady-clock.js";
+import { alternateClusters, replaceableClusters } from "../../test-support/replaceable-clusters.ts";
+import { steadyClock } from "../../test-support/steady-clock.ts";
 
 steadyClock();
 const clusters = replaceableClusters();

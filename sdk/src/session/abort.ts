@@ -1,7 +1,7 @@
-import { callName } from "../errors/call-name.js";
-import { Cancelled } from "../errors/quorate-error.js";
-import { onceAborted } from "../process/abort-listeners.js";
-import type { PendingOperation } from "./pending-operation.js";
+import { callName } from "../errors/call-name.ts";
+import { Cancelled } from "../errors/quorate-error.ts";
+import { onceAborted } from "../process/abort-listeners.ts";
+import type { PendingOperation } from "./pending-operation.ts";
 
 /** Calls `cancel` if the caller's signal is aborted while the operation is pending. */
 export function cancelOnAbort(

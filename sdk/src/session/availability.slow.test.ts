@@ -1,14 +1,14 @@
-import { ErrorCode } from "@quorate/proto";
 import { beforeEach, describe, expect, it, vi } from "vitest";
-import { eventually } from "../../../test/eventually.js";
-import { FakeLink } from "../../test-support/fake-link.js";
-import { scriptedCluster } from "../../test-support/scripted-cluster.js";
-import type { ScriptedNode } from "../../test-support/scripted-node.js";
-import { steadyClock } from "../../test-support/steady-clock.js";
-import type { Quorate } from "../client/quorate.js";
-import type { ConnectOptions } from "../options/options.js";
-import { pause } from "../process/retry.js";
-import type { Watch, WatchOptions } from "../watch/watch-event.js";
+import { ErrorCode } from "#proto";
+import { eventually } from "../../../test/eventually.ts";
+import { FakeLink } from "../../test-support/fake-link.ts";
+import { scriptedCluster } from "../../test-support/scripted-cluster.ts";
+import type { ScriptedNode } from "../../test-support/scripted-node.ts";
+import { steadyClock } from "../../test-support/steady-clock.ts";
+import type { Quorate } from "../client/quorate.ts";
+import type { ConnectOptions } from "../options/options.ts";
+import { pause } from "../process/retry.ts";
+import type { Watch, WatchOptions } from "../watch/watch-event.ts";
 
 steadyClock();
 const { startStore, startNode, open } = scriptedCluster();

@@ -1,11 +1,11 @@
-import { ErrorCode } from "@quorate/proto";
 import { afterEach, expect, it, vi } from "vitest";
-import { eventually } from "../../../test/eventually.js";
-import { scriptedCluster } from "../../test-support/scripted-cluster.js";
-import { steadyClock } from "../../test-support/steady-clock.js";
-import { bounds } from "../bounds.js";
-import { FleetPacing } from "../endpoints/fleet-pacing.js";
-import { pause } from "../process/retry.js";
+import { ErrorCode } from "#proto";
+import { eventually } from "../../../test/eventually.ts";
+import { scriptedCluster } from "../../test-support/scripted-cluster.ts";
+import { steadyClock } from "../../test-support/steady-clock.ts";
+import { bounds } from "../bounds.ts";
+import { FleetPacing } from "../endpoints/fleet-pacing.ts";
+import { pause } from "../process/retry.ts";
 
 steadyClock();
 

@@ -1,8 +1,8 @@
-import { grpcServiceDefinition, type OutcomeResponse, SessionService, Verdict } from "@quorate/proto";
-import { type OperationResponse, responseOf } from "../calls/operation.js";
-import type { UnaryRunner } from "../calls/unary-runner.js";
-import { Internal, InvalidArgument, type MutationId, QuorateError } from "../errors/quorate-error.js";
-import { errorOfWire } from "../errors/wire-error.js";
+import { grpcServiceDefinition, type OutcomeResponse, SessionService, Verdict } from "#proto";
+import { type OperationResponse, responseOf } from "../calls/operation.ts";
+import type { UnaryRunner } from "../calls/unary-runner.ts";
+import { Internal, InvalidArgument, type MutationId, QuorateError } from "../errors/quorate-error.ts";
+import { errorOfWire } from "../errors/wire-error.ts";
 import {
   type DeleteOutcome,
   deleteOutcome,
@@ -10,10 +10,10 @@ import {
   putOutcome,
   type TxnOutcome,
   txnOutcome,
-} from "../kv/outcome.js";
-import { int64 } from "../kv/request.js";
-import type { CallOptions } from "../process/call-options.js";
-import type { Session } from "./session.js";
+} from "../kv/outcome.ts";
+import { int64 } from "../kv/request.ts";
+import type { CallOptions } from "../process/call-options.ts";
+import type { Session } from "./session.ts";
 
 const { outcome: method } = grpcServiceDefinition(SessionService);
 

@@ -1,10 +1,10 @@
-import { isMutation } from "../calls/operation.js";
-import { callName } from "../errors/call-name.js";
-import { isAmbiguous, isDecided } from "../errors/classification.js";
-import { duration } from "../errors/duration.js";
-import { gaveUp } from "../errors/give-up.js";
-import { type MutationId, OutcomeUnknown, type QuorateError } from "../errors/quorate-error.js";
-import type { PendingOperation } from "./pending-operation.js";
+import { isMutation } from "../calls/operation.ts";
+import { callName } from "../errors/call-name.ts";
+import { isAmbiguous, isDecided } from "../errors/classification.ts";
+import { duration } from "../errors/duration.ts";
+import { gaveUp } from "../errors/give-up.ts";
+import { type MutationId, OutcomeUnknown, type QuorateError } from "../errors/quorate-error.ts";
+import type { PendingOperation } from "./pending-operation.ts";
 
 type IdOf = (sequence: number) => MutationId;
 

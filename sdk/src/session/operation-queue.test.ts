@@ -1,14 +1,14 @@
-import { ErrorCode, type OperationResult, type Error as WireError } from "@quorate/proto";
 import { describe, expect, it } from "vitest";
-import { promotedShare } from "../../test-support/promoted-share.js";
-import { wireError } from "../../test-support/wire-errors.js";
-import { bounds } from "../bounds.js";
-import type { OperationRequest } from "../calls/operation.js";
-import { Cancelled, NoQuorum, type QuorateError } from "../errors/quorate-error.js";
-import { deleteRequest, getRequest, putRequest } from "../kv/request.js";
-import { cancelOnAbort } from "./abort.js";
-import { OperationQueue } from "./operation-queue.js";
-import type { PendingOperation } from "./pending-operation.js";
+import { ErrorCode, type OperationResult, type Error as WireError } from "#proto";
+import { promotedShare } from "../../test-support/promoted-share.ts";
+import { wireError } from "../../test-support/wire-errors.ts";
+import { bounds } from "../bounds.ts";
+import type { OperationRequest } from "../calls/operation.ts";
+import { Cancelled, NoQuorum, type QuorateError } from "../errors/quorate-error.ts";
+import { deleteRequest, getRequest, putRequest } from "../kv/request.ts";
+import { cancelOnAbort } from "./abort.ts";
+import { OperationQueue } from "./operation-queue.ts";
+import type { PendingOperation } from "./pending-operation.ts";
 
 const put: OperationRequest = { case: "put", value: putRequest("/a", "1", {}, undefined, 0) };
 const get: OperationRequest = { case: "get", value: getRequest("/a", {}) };

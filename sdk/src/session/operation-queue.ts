@@ -1,20 +1,20 @@
-import type { Operation, OperationResult } from "@quorate/proto";
-import { bounds } from "../bounds.js";
-import { isMutation, responseOf } from "../calls/operation.js";
-import { callName } from "../errors/call-name.js";
-import { isTransient } from "../errors/classification.js";
+import type { Operation, OperationResult } from "#proto";
+import { bounds } from "../bounds.ts";
+import { isMutation, responseOf } from "../calls/operation.ts";
+import { callName } from "../errors/call-name.ts";
+import { isTransient } from "../errors/classification.ts";
 import {
   type MutationId,
   OutcomeUnknown,
   type Overloaded,
   QuorateError,
   Unavailable,
-} from "../errors/quorate-error.js";
-import { abandonedError, deadlineError, finalError } from "./operation-errors.js";
-import { type OperationSpec, PendingOperation, type StreamId } from "./pending-operation.js";
-import { type RetryPolicy, SendSchedule } from "./send-schedule.js";
-import { type SequenceLimits, SequenceWindow } from "./sequence-window.js";
-import { orphanSuccessor } from "./write-pipeline.js";
+} from "../errors/quorate-error.ts";
+import { abandonedError, deadlineError, finalError } from "./operation-errors.ts";
+import { type OperationSpec, PendingOperation, type StreamId } from "./pending-operation.ts";
+import { type RetryPolicy, SendSchedule } from "./send-schedule.ts";
+import { type SequenceLimits, SequenceWindow } from "./sequence-window.ts";
+import { orphanSuccessor } from "./write-pipeline.ts";
 
 /** Options of {@link OperationQueue}. */
 export interface OperationQueueOptions extends SequenceLimits, RetryPolicy {

@@ -1,30 +1,30 @@
-import type { Operation } from "@quorate/proto";
-import { bounds } from "../bounds.js";
+import type { Operation } from "#proto";
+import { bounds } from "../bounds.ts";
 import {
   checkedBytes,
   converted,
   isPage,
   type OperationRequest,
   type OperationResponse,
-} from "../calls/operation.js";
-import { callName } from "../errors/call-name.js";
+} from "../calls/operation.ts";
+import { callName } from "../errors/call-name.ts";
 import {
   Cancelled,
   InvalidArgument,
   type MutationId,
   OutcomeUnknown,
   type QuorateError,
-} from "../errors/quorate-error.js";
-import type { ClientOptions } from "../options/options.js";
-import type { CallOptions, WithdrawOptions } from "../process/call-options.js";
-import { DeadlineTicks } from "../process/deadline.js";
-import { elapsedMs } from "../process/elapsed.js";
-import { immediately } from "../process/immediate.js";
-import { cancelOnAbort } from "./abort.js";
-import { OperationQueue } from "./operation-queue.js";
-import { retainedBytes } from "./retained-bytes.js";
-import type { SessionStream } from "./session-stream.js";
-import type { SizeLimits } from "./size-limits.js";
+} from "../errors/quorate-error.ts";
+import type { ClientOptions } from "../options/options.ts";
+import type { CallOptions, WithdrawOptions } from "../process/call-options.ts";
+import { DeadlineTicks } from "../process/deadline.ts";
+import { elapsedMs } from "../process/elapsed.ts";
+import { immediately } from "../process/immediate.ts";
+import { cancelOnAbort } from "./abort.ts";
+import { OperationQueue } from "./operation-queue.ts";
+import { retainedBytes } from "./retained-bytes.ts";
+import type { SessionStream } from "./session-stream.ts";
+import type { SizeLimits } from "./size-limits.ts";
 
 /** What {@link OperationSender} needs from its session. */
 export interface SenderOptions extends Pick<ClientOptions, "backoff" | "requestTimeoutMs"> {

@@ -1,7 +1,7 @@
-import type { TraceContext } from "@quorate/proto";
-import { isMutation, type OperationRequest, type OperationResponse } from "../calls/operation.js";
-import { currentTrace } from "../calls/trace-context.js";
-import type { QuorateError } from "../errors/quorate-error.js";
+import type { TraceContext } from "#proto";
+import { isMutation, type OperationRequest, type OperationResponse } from "../calls/operation.ts";
+import { currentTrace } from "../calls/trace-context.ts";
+import type { QuorateError } from "../errors/quorate-error.ts";
 
 /** Identity of a stream operations are sent on. */
 export type StreamId = object & {

@@ -1,7 +1,7 @@
 import { fromBinary } from "@bufbuild/protobuf";
-import { type Operation, SessionRequestSchema } from "@quorate/proto";
 import { expect, it } from "vitest";
-import { encodeRequest } from "./request-encoder.js";
+import { type Operation, SessionRequestSchema } from "#proto";
+import { encodeRequest } from "./request-encoder.ts";
 
 /** A put whose value may have any type, as from untyped JavaScript. */
 function put(sequence: bigint, value: Uint8Array): Operation {

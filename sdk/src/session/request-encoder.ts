@@ -1,4 +1,4 @@
-import { grpcServiceDefinition, type Operation, type SessionRequest, SessionService } from "@quorate/proto";
+import { grpcServiceDefinition, type Operation, type SessionRequest, SessionService } from "#proto";
 
 const { requestSerialize: encode } = grpcServiceDefinition(SessionService).connect;
 

@@ -1,5 +1,5 @@
-import type { Entry, TxnOperationResult } from "@quorate/proto";
-import type { OperationResponse } from "../calls/operation.js";
+import type { Entry, TxnOperationResult } from "#proto";
+import type { OperationResponse } from "../calls/operation.ts";
 
 /** The approximate bytes of values that the cluster retains for a response, until it is acknowledged. */
 export function retainedBytes(response: OperationResponse): number {

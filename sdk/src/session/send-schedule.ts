@@ -1,12 +1,12 @@
-import type { Operation } from "@quorate/proto";
-import { isMutation } from "../calls/operation.js";
-import { retryAfterMsOf } from "../errors/classification.js";
-import type { QuorateError } from "../errors/quorate-error.js";
-import { type BackoffOptions, backoffMs } from "../process/backoff.js";
-import { deadlineError } from "./operation-errors.js";
-import type { PendingOperation, StreamId } from "./pending-operation.js";
-import type { SequenceWindow } from "./sequence-window.js";
-import { orphanSuccessor, predecessorOf, WritePipeline } from "./write-pipeline.js";
+import type { Operation } from "#proto";
+import { isMutation } from "../calls/operation.ts";
+import { retryAfterMsOf } from "../errors/classification.ts";
+import type { QuorateError } from "../errors/quorate-error.ts";
+import { type BackoffOptions, backoffMs } from "../process/backoff.ts";
+import { deadlineError } from "./operation-errors.ts";
+import type { PendingOperation, StreamId } from "./pending-operation.ts";
+import type { SequenceWindow } from "./sequence-window.ts";
+import { orphanSuccessor, predecessorOf, WritePipeline } from "./write-pipeline.ts";
 
 /** The minimum time before its deadline at which a mutation is still retried, in milliseconds. */
 const LAST_RETRY_MARGIN_MS = 100;

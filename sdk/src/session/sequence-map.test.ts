@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { SequenceMap } from "./sequence-map.js";
+import { SequenceMap } from "./sequence-map.ts";
 
 it("agrees with a Map while it wraps around, grows and empties", () => {
   const map = new SequenceMap();

@@ -1,6 +1,6 @@
-import { Overloaded } from "../errors/quorate-error.js";
-import type { PendingOperation } from "./pending-operation.js";
-import { SequenceMap } from "./sequence-map.js";
+import { Overloaded } from "../errors/quorate-error.ts";
+import type { PendingOperation } from "./pending-operation.ts";
+import { SequenceMap } from "./sequence-map.ts";
 
 /** The limits of a {@link SequenceWindow}. */
 export interface SequenceLimits {

@@ -1,5 +1,5 @@
-import { bounds } from "../bounds.js";
-import { Deadline } from "../process/deadline.js";
+import { bounds } from "../bounds.ts";
+import { Deadline } from "../process/deadline.ts";
 
 /** The session methods used while closing a session. */
 export interface ClosingSession {

@@ -1,15 +1,15 @@
 import { create } from "@bufbuild/protobuf";
-import { PutRequestSchema } from "@quorate/proto";
 import * as fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
-import { faults, type Health, MEMBERS, ScriptedNetwork } from "../../test-support/scripted-network.js";
-import { Connections } from "../connection/connections.js";
-import { traffic } from "../connection/traffic.js";
-import { EndpointPool } from "../endpoints/endpoint-pool.js";
-import { HistoryChanged } from "../errors/quorate-error.js";
-import { resolveOptions } from "../options/options.js";
-import * as immediates from "../process/immediate.js";
-import { Session } from "./session.js";
+import { PutRequestSchema } from "#proto";
+import { faults, type Health, MEMBERS, ScriptedNetwork } from "../../test-support/scripted-network.ts";
+import { Connections } from "../connection/connections.ts";
+import { traffic } from "../connection/traffic.ts";
+import { EndpointPool } from "../endpoints/endpoint-pool.ts";
+import { HistoryChanged } from "../errors/quorate-error.ts";
+import { resolveOptions } from "../options/options.ts";
+import * as immediates from "../process/immediate.ts";
+import { Session } from "./session.ts";
 
 const RUNS = { seed: 1, numRuns: 150 };
 const run = (ms: number): Promise<unknown> => vi.advanceTimersByTimeAsync(ms);

@@ -1,17 +1,17 @@
 import {
-  ErrorCode,
   type Operation,
   type OperationResult,
   type SessionReply,
   type StreamHeartbeat,
-} from "@quorate/proto";
-import { isSerializable } from "../calls/operation.js";
-import type { Connection } from "../connection/connection.js";
-import { ConnectionHealth } from "../connection/connection-health.js";
-import type { Connections } from "../connection/connections.js";
-import type { EndpointPool } from "../endpoints/endpoint-pool.js";
-import type { Waiter } from "../endpoints/waits.js";
-import { isUnservedCode } from "../errors/classification.js";
+  wireErrorCode,
+} from "#proto";
+import { isSerializable } from "../calls/operation.ts";
+import type { Connection } from "../connection/connection.ts";
+import { ConnectionHealth } from "../connection/connection-health.ts";
+import type { Connections } from "../connection/connections.ts";
+import type { EndpointPool } from "../endpoints/endpoint-pool.ts";
+import type { Waiter } from "../endpoints/waits.ts";
+import { isUnservedCode } from "../errors/classification.ts";
 
 /** What {@link SessionHealth} needs from its stream. */
 export interface JudgedStream {
@@ -155,5 +155,5 @@ function isKeepAlive({ result }: OperationResult): boolean {
 }
 
 function isUnserved({ result }: OperationResult): boolean {
-  return result.case === "error" && isUnservedCode(ErrorCode[result.value.code] ?? "");
+  return result.case === "error" && isUnservedCode(wireErrorCode(result.value.code) ?? "");
 }

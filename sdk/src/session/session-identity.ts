@@ -1,8 +1,8 @@
 import { createHash, randomBytes } from "node:crypto";
-import type { HistoryBinding } from "../endpoints/history-binding.js";
-import type { MutationId } from "../errors/quorate-error.js";
-import type { ClientInfo } from "../options/client-info.js";
-import type { Hello } from "./session-stream.js";
+import type { HistoryBinding } from "../endpoints/history-binding.ts";
+import type { MutationId } from "../errors/quorate-error.ts";
+import type { ClientInfo } from "../options/client-info.ts";
+import type { Hello } from "./session-stream.ts";
 
 /** Identifies a session to the servers, and its mutations in outcome queries. */
 export class SessionIdentity {

@@ -1,8 +1,8 @@
-import { EndpointErrors } from "../endpoints/endpoint-errors.js";
-import { duration } from "../errors/duration.js";
-import { Cancelled, type QuorateError } from "../errors/quorate-error.js";
-import { onceAborted } from "../process/abort-listeners.js";
-import { Deadline } from "../process/deadline.js";
+import { EndpointErrors } from "../endpoints/endpoint-errors.ts";
+import { duration } from "../errors/duration.ts";
+import { Cancelled, type QuorateError } from "../errors/quorate-error.ts";
+import { onceAborted } from "../process/abort-listeners.ts";
+import { Deadline } from "../process/deadline.ts";
 
 /** Tracks a `connect` call until the session has its first stream. */
 export class SessionOpening {

@@ -1,7 +1,7 @@
-import { bounds } from "../bounds.js";
-import type { Connections } from "../connection/connections.js";
-import { traffic } from "../connection/traffic.js";
-import type { EndpointPool } from "../endpoints/endpoint-pool.js";
+import { bounds } from "../bounds.ts";
+import type { Connections } from "../connection/connections.ts";
+import { traffic } from "../connection/traffic.ts";
+import type { EndpointPool } from "../endpoints/endpoint-pool.ts";
 
 /**
  * Outside small fleets, a session moves to the leader only after this many responses. One that just holds a

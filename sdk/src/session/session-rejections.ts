@@ -1,7 +1,7 @@
-import type { EndpointPool } from "../endpoints/endpoint-pool.js";
-import { Rejections } from "../endpoints/rejections.js";
-import { isRollback } from "../errors/classification.js";
-import { type QuorateError, Unavailable } from "../errors/quorate-error.js";
+import type { EndpointPool } from "../endpoints/endpoint-pool.ts";
+import { Rejections } from "../endpoints/rejections.ts";
+import { isRollback } from "../errors/classification.ts";
+import { type QuorateError, Unavailable } from "../errors/quorate-error.ts";
 
 /** The errors of a session's search for a node, and what they mean for the session. */
 export class SessionRejections extends Rejections {

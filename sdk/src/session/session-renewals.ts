@@ -1,9 +1,9 @@
-import type { Connections } from "../connection/connections.js";
-import { FEW_REQUESTS } from "../connection/traffic.js";
-import { KeepAlives } from "../lease/keep-alives.js";
-import type { ClientOptions } from "../options/options.js";
-import type { OperationQueue } from "./operation-queue.js";
-import type { SessionStream } from "./session-stream.js";
+import type { Connections } from "../connection/connections.ts";
+import { FEW_REQUESTS } from "../connection/traffic.ts";
+import { KeepAlives } from "../lease/keep-alives.ts";
+import type { ClientOptions } from "../options/options.ts";
+import type { OperationQueue } from "./operation-queue.ts";
+import type { SessionStream } from "./session-stream.ts";
 
 /** What {@link sessionRenewals} needs from its session. */
 export interface RenewalsOptions extends Pick<ClientOptions, "backoff"> {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import type { StateChange } from "../options/options.js";
-import { SessionStates } from "./session-states.js";
+import type { StateChange } from "../options/options.ts";
+import { SessionStates } from "./session-states.ts";
 
 type Step = "connected" | "suspended" | "expired" | "closed";
 

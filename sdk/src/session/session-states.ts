@@ -1,4 +1,4 @@
-import type { ConnectionState, StateChange } from "../options/options.js";
+import type { ConnectionState, StateChange } from "../options/options.ts";
 
 /**
  * The state of a session, and the changes reported to its application. Invariant: `connected` is reported

@@ -1,14 +1,14 @@
-import { ErrorCode, type Operation } from "@quorate/proto";
 import type { StandardSchemaV1 } from "@standard-schema/spec";
 import { describe, expect, it } from "vitest";
-import { eventually } from "../../../test/eventually.js";
-import { expectWarnings } from "../../../test/warnings.js";
-import { scriptedCluster } from "../../test-support/scripted-cluster.js";
-import type { ScriptedNode } from "../../test-support/scripted-node.js";
-import { steadyClock } from "../../test-support/steady-clock.js";
-import type { Quorate } from "../client/quorate.js";
-import { OutcomeUnknown } from "../errors/quorate-error.js";
-import type { StateChange } from "../options/options.js";
+import { ErrorCode, type Operation } from "#proto";
+import { eventually } from "../../../test/eventually.ts";
+import { expectWarnings } from "../../../test/warnings.ts";
+import { scriptedCluster } from "../../test-support/scripted-cluster.ts";
+import type { ScriptedNode } from "../../test-support/scripted-node.ts";
+import { steadyClock } from "../../test-support/steady-clock.ts";
+import type { Quorate } from "../client/quorate.ts";
+import { OutcomeUnknown } from "../errors/quorate-error.ts";
+import type { StateChange } from "../options/options.ts";
 
 steadyClock();
 

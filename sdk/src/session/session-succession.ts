@@ -1,14 +1,14 @@
-import { bounds } from "../bounds.js";
-import type { Connections } from "../connection/connections.js";
-import { isFinal, isRollback } from "../errors/classification.js";
-import { Closed, HistoryChanged, QuorateError } from "../errors/quorate-error.js";
-import type { ClientOptions, StateChange } from "../options/options.js";
-import { jitteredMs } from "../process/backoff.js";
-import type { CallOptions } from "../process/call-options.js";
-import { RejectionBackoff } from "../process/retry.js";
-import { within } from "../process/timeout.js";
-import { Session } from "./session.js";
-import { WaitingCalls } from "./waiting-calls.js";
+import { bounds } from "../bounds.ts";
+import type { Connections } from "../connection/connections.ts";
+import { isFinal, isRollback } from "../errors/classification.ts";
+import { Closed, HistoryChanged, QuorateError } from "../errors/quorate-error.ts";
+import type { ClientOptions, StateChange } from "../options/options.ts";
+import { jitteredMs } from "../process/backoff.ts";
+import type { CallOptions } from "../process/call-options.ts";
+import { RejectionBackoff } from "../process/retry.ts";
+import { within } from "../process/timeout.ts";
+import { Session } from "./session.ts";
+import { WaitingCalls } from "./waiting-calls.ts";
 
 /**
  * A new session, with its state changes buffered until the client has adopted it, because a listener may

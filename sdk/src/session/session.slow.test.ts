@@ -1,17 +1,17 @@
 import { promises as dns } from "node:dns";
 import { createServer as createHttpServer } from "node:http";
-import { ErrorCode, type Operation } from "@quorate/proto";
 import { describe, expect, it, vi } from "vitest";
-import { eventually } from "../../../test/eventually.js";
-import { expectWarnings } from "../../../test/warnings.js";
-import { scriptedCluster } from "../../test-support/scripted-cluster.js";
-import type { OperationVerdict, ScriptedNode } from "../../test-support/scripted-node.js";
-import { steadyClock } from "../../test-support/steady-clock.js";
-import { bounds } from "../bounds.js";
-import { connect } from "../client/connect.js";
-import type { Quorate } from "../client/quorate.js";
-import { OutcomeUnknown } from "../errors/quorate-error.js";
-import type { StateChange } from "../options/options.js";
+import { ErrorCode, type Operation } from "#proto";
+import { eventually } from "../../../test/eventually.ts";
+import { expectWarnings } from "../../../test/warnings.ts";
+import { scriptedCluster } from "../../test-support/scripted-cluster.ts";
+import type { OperationVerdict, ScriptedNode } from "../../test-support/scripted-node.ts";
+import { steadyClock } from "../../test-support/steady-clock.ts";
+import { bounds } from "../bounds.ts";
+import { connect } from "../client/connect.ts";
+import type { Quorate } from "../client/quorate.ts";
+import { OutcomeUnknown } from "../errors/quorate-error.ts";
+import type { StateChange } from "../options/options.ts";
 
 steadyClock();
 

@@ -1,7 +1,7 @@
-import type { SizeLimits as ReportedLimits } from "@quorate/proto";
-import type { OperationRequest } from "../calls/operation.js";
-import { callName } from "../errors/call-name.js";
-import { TooLarge } from "../errors/quorate-error.js";
+import type { SizeLimits as ReportedLimits } from "#proto";
+import type { OperationRequest } from "../calls/operation.ts";
+import { callName } from "../errors/call-name.ts";
+import { TooLarge } from "../errors/quorate-error.ts";
 
 /**
  * The cluster's limits on values. A node can refuse an operation only once it has received all of it, and

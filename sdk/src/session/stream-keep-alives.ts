@@ -1,8 +1,8 @@
-import type { Operation, OperationResult } from "@quorate/proto";
-import { responseOf, unexpectedResponse } from "../calls/operation.js";
-import { QuorateError } from "../errors/quorate-error.js";
-import type { CallFailure } from "../errors/wire-error.js";
-import type { StreamKeepAliveResult } from "../lease/keep-alives.js";
+import type { Operation, OperationResult } from "#proto";
+import { responseOf, unexpectedResponse } from "../calls/operation.ts";
+import { QuorateError } from "../errors/quorate-error.ts";
+import type { CallFailure } from "../errors/wire-error.ts";
+import type { StreamKeepAliveResult } from "../lease/keep-alives.ts";
 
 /**
  * The first sequence number for keepalives. It is above those of operations, and the servers retain no

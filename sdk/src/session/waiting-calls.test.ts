@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { bounds } from "../bounds.js";
-import { WaitingCalls } from "./waiting-calls.js";
+import { bounds } from "../bounds.ts";
+import { WaitingCalls } from "./waiting-calls.ts";
 
 it("drops cancelled waiters, resumes the others together, and rejects waiters beyond the limit", async () => {
   const events: { readonly resolve: () => void; readonly reject: (reason: Error) => void }[] = [];

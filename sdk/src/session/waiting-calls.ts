@@ -1,6 +1,6 @@
-import { bounds } from "../bounds.js";
-import { Overloaded } from "../errors/quorate-error.js";
-import { immediately } from "../process/immediate.js";
+import { bounds } from "../bounds.ts";
+import { Overloaded } from "../errors/quorate-error.ts";
+import { immediately } from "../process/immediate.ts";
 
 /** The promise callbacks of a waiting call. */
 interface Waiter {

@@ -1,9 +1,9 @@
 import { create } from "@bufbuild/protobuf";
-import { ErrorCode, type OperationResult, OperationResultSchema } from "@quorate/proto";
 import { expect, it } from "vitest";
-import { wireError } from "../../test-support/wire-errors.js";
-import { putRequest } from "../kv/request.js";
-import { OperationQueue } from "./operation-queue.js";
+import { ErrorCode, type OperationResult, OperationResultSchema } from "#proto";
+import { wireError } from "../../test-support/wire-errors.ts";
+import { putRequest } from "../kv/request.ts";
+import { OperationQueue } from "./operation-queue.ts";
 
 const STEP_MS = 10;
 

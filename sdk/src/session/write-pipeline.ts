@@ -1,6 +1,6 @@
-import { bounds } from "../bounds.js";
-import { isMutation } from "../calls/operation.js";
-import type { PendingOperation, StreamId } from "./pending-operation.js";
+import { bounds } from "../bounds.ts";
+import { isMutation } from "../calls/operation.ts";
+import type { PendingOperation, StreamId } from "./pending-operation.ts";
 
 /**
  * Decides when the pending writes of a session are sent. It includes read-only transactions, which a node

@@ -1,9 +1,9 @@
-import { argument, call, options } from "../arguments/call.js";
-import { optionsOf } from "../arguments/option-reader.js";
-import { callOptions, path } from "../arguments/parameters.js";
-import { positiveNumber, text, wholeNumber } from "../arguments/readers.js";
-import { mutationOptions } from "../kv/option-readers.js";
-import type { ListNamesOptions, QuotaLimits } from "./space.js";
+import { argument, call, options } from "../arguments/call.ts";
+import { optionsOf } from "../arguments/option-reader.ts";
+import { callOptions, path } from "../arguments/parameters.ts";
+import { positiveNumber, text, wholeNumber } from "../arguments/readers.ts";
+import { mutationOptions } from "../kv/option-readers.ts";
+import type { ListNamesOptions, QuotaLimits } from "./space.ts";
 
 const quotaLimits = optionsOf<QuotaLimits>({ keysMax: wholeNumber, bytesMax: wholeNumber });
 

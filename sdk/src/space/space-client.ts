@@ -1,10 +1,10 @@
-import { Consistency, grpcServiceDefinition, type Quota as QuotaMessage, SpaceService } from "@quorate/proto";
-import type { UnaryCalls, UnaryRunner } from "../calls/unary-runner.js";
-import type { MutationOptions } from "../kv/options.js";
-import { fenceOf, int64, wirePath } from "../kv/request.js";
-import type { CallOptions } from "../process/call-options.js";
-import { quotaCalls } from "./arguments.js";
-import type { ListNamesOptions, Names, Quota, QuotaLimits, Quotas, SubtreeStat } from "./space.js";
+import { Consistency, grpcServiceDefinition, type Quota as QuotaMessage, SpaceService } from "#proto";
+import type { UnaryCalls, UnaryRunner } from "../calls/unary-runner.ts";
+import type { MutationOptions } from "../kv/options.ts";
+import { fenceOf, int64, wirePath } from "../kv/request.ts";
+import type { CallOptions } from "../process/call-options.ts";
+import { quotaCalls } from "./arguments.ts";
+import type { ListNamesOptions, Names, Quota, QuotaLimits, Quotas, SubtreeStat } from "./space.ts";
 
 const service = grpcServiceDefinition(SpaceService);
 

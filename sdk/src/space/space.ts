@@ -1,5 +1,5 @@
-import type { MutationOptions } from "../kv/options.js";
-import type { CallOptions } from "../process/call-options.js";
+import type { MutationOptions } from "../kv/options.ts";
+import type { CallOptions } from "../process/call-options.ts";
 
 /** The size limits of a subtree. */
 export interface QuotaLimits {

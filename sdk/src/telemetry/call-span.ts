@@ -9,8 +9,8 @@ import {
   type Tracer,
   trace,
 } from "@opentelemetry/api";
-import { QuorateError } from "../errors/quorate-error.js";
-import { storedReason } from "../errors/thrown-text.js";
+import { QuorateError } from "../errors/quorate-error.ts";
+import { storedReason } from "../errors/thrown-text.ts";
 
 /** Where calls are reported. */
 export interface Instruments {

@@ -1,6 +1,6 @@
-import { Handle } from "../process/handle.js";
-import { processWide } from "../process/process-wide.js";
-import { CallSpan, type Instruments } from "./call-span.js";
+import { Handle } from "../process/handle.ts";
+import { processWide } from "../process/process-wide.ts";
+import { CallSpan, type Instruments } from "./call-span.ts";
 
 type Method = (this: unknown, ...given: unknown[]) => unknown;
 

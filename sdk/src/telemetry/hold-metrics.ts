@@ -1,6 +1,6 @@
 import type { Meter } from "@opentelemetry/api";
-import { processWide } from "../process/process-wide.js";
-import { type HoldKind, observeHolds } from "../recipes/ownership/hold-observer.js";
+import { processWide } from "../process/process-wide.ts";
+import { type HoldKind, observeHolds } from "../recipes/ownership/hold-observer.ts";
 
 /** Upper bounds in seconds, from the lock of one request to a leadership. */
 const holdBuckets = [0.01, 0.05, 0.1, 0.5, 1, 5, 10, 60, 300, 3_600];

@@ -8,13 +8,13 @@ import {
 } from "@opentelemetry/sdk-metrics";
 import { InMemorySpanExporter, SimpleSpanProcessor, TracerProvider } from "@opentelemetry/sdk-trace";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { eventually } from "../../../test/eventually.js";
-import { scriptedCluster } from "../../test-support/scripted-cluster.js";
-import type { ScriptedNode } from "../../test-support/scripted-node.js";
-import { connect } from "../client/connect.js";
-import type { Quorate } from "../client/quorate.js";
-import { untilAborted } from "../process/abort-listeners.js";
-import { instrument } from "./instrument.js";
+import { eventually } from "../../../test/eventually.ts";
+import { scriptedCluster } from "../../test-support/scripted-cluster.ts";
+import type { ScriptedNode } from "../../test-support/scripted-node.ts";
+import { connect } from "../client/connect.ts";
+import type { Quorate } from "../client/quorate.ts";
+import { untilAborted } from "../process/abort-listeners.ts";
+import { instrument } from "./instrument.ts";
 
 const { startNode } = scriptedCluster();
 

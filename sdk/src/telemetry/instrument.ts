@@ -1,12 +1,12 @@
 import { context, metrics, trace } from "@opentelemetry/api";
-import type { TraceContext } from "@quorate/proto";
-import { traceCalls } from "../calls/trace-context.js";
-import type { Quorate } from "../client/quorate.js";
-import { InvalidArgument } from "../errors/quorate-error.js";
-import { processWide } from "../process/process-wide.js";
-import { CallTracer, prefixOf } from "./call-tracer.js";
-import { measureHolds } from "./hold-metrics.js";
-import { measureJobs } from "./job-metrics.js";
+import type { TraceContext } from "#proto";
+import { traceCalls } from "../calls/trace-context.ts";
+import type { Quorate } from "../client/quorate.ts";
+import { InvalidArgument } from "../errors/quorate-error.ts";
+import { processWide } from "../process/process-wide.ts";
+import { CallTracer, prefixOf } from "./call-tracer.ts";
+import { measureHolds } from "./hold-metrics.ts";
+import { measureJobs } from "./job-metrics.ts";
 
 /** The meters that have the metrics of the whole process. */
 const measured = processWide("measured", new WeakSet<object>());

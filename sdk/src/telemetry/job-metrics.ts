@@ -1,5 +1,5 @@
 import type { Meter } from "@opentelemetry/api";
-import { jobSuccesses } from "../recipes/schedule/job-successes.js";
+import { jobSuccesses } from "../recipes/schedule/job-successes.ts";
 
 /** Reports when each job of this process last succeeded. */
 export function measureJobs(meter: Meter): void {

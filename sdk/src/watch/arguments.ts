@@ -1,5 +1,5 @@
-import { BadArgument, unexpected } from "../arguments/bad-argument.js";
-import { optionsOf } from "../arguments/option-reader.js";
+import { BadArgument, unexpected } from "../arguments/bad-argument.ts";
+import { optionsOf } from "../arguments/option-reader.ts";
 import {
   abortSignal,
   durationOrInfinity,
@@ -10,9 +10,9 @@ import {
   readAt,
   text,
   wholeNumber,
-} from "../arguments/readers.js";
-import { bounds } from "../bounds.js";
-import type { WatcherOptions } from "./watch-event.js";
+} from "../arguments/readers.ts";
+import { bounds } from "../bounds.ts";
+import type { WatcherOptions } from "./watch-event.ts";
 
 type InternalOption = "awaitedLock" | "onEnd" | "watchesOwnEntry" | "mayMove" | "start";
 

@@ -1,5 +1,5 @@
-import { bounds } from "../bounds.js";
-import type { Delivered } from "./watch-event.js";
+import { bounds } from "../bounds.ts";
+import type { Delivered } from "./watch-event.ts";
 
 /** Approximate size of an event in bytes, excluding its values. */
 const OVERHEAD_BYTES = 256;

@@ -1,5 +1,5 @@
-import { bounds } from "../bounds.js";
-import { TooLarge } from "../errors/quorate-error.js";
+import { bounds } from "../bounds.ts";
+import { TooLarge } from "../errors/quorate-error.ts";
 
 /** Approximate memory per tracked key in bytes, excluding its path. */
 const KEY_OVERHEAD_BYTES = 128;

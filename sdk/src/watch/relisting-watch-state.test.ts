@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { Compacted, Unavailable } from "../errors/quorate-error.js";
-import { Entry } from "../kv/entry.js";
-import type { ListOptions, ReadOptions } from "../kv/options.js";
-import type { Listing } from "../kv/outcome.js";
-import { type RelistedClient, RelistingWatch } from "./relisting-watch.js";
-import type { Delivered, Watch, WatchEvent, WatcherOptions } from "./watch-event.js";
+import { Compacted, Unavailable } from "../errors/quorate-error.ts";
+import { Entry } from "../kv/entry.ts";
+import type { ListOptions, ReadOptions } from "../kv/options.ts";
+import type { Listing } from "../kv/outcome.ts";
+import { type RelistedClient, RelistingWatch } from "./relisting-watch.ts";
+import type { Delivered, Watch, WatchEvent, WatcherOptions } from "./watch-event.ts";
 
 /** A stub store that keeps every revision, responds like a server, and can fail reads. */
 class Versions implements RelistedClient {

@@ -1,14 +1,14 @@
-import { ErrorCode } from "@quorate/proto";
 import { describe, expect, it, vi } from "vitest";
-import { eventually } from "../../../test/eventually.js";
-import type { RealStore } from "../../test-support/real-store.js";
-import { scriptedCluster } from "../../test-support/scripted-cluster.js";
-import type { ScriptedNode } from "../../test-support/scripted-node.js";
-import { steadyClock } from "../../test-support/steady-clock.js";
-import { bounds } from "../bounds.js";
-import type { Quorate } from "../client/quorate.js";
-import { op } from "../kv/op.js";
-import type { Watch, WatchEvent, WatchOptions } from "./watch-event.js";
+import { ErrorCode } from "#proto";
+import { eventually } from "../../../test/eventually.ts";
+import type { RealStore } from "../../test-support/real-store.ts";
+import { scriptedCluster } from "../../test-support/scripted-cluster.ts";
+import type { ScriptedNode } from "../../test-support/scripted-node.ts";
+import { steadyClock } from "../../test-support/steady-clock.ts";
+import { bounds } from "../bounds.ts";
+import type { Quorate } from "../client/quorate.ts";
+import { op } from "../kv/op.ts";
+import type { Watch, WatchEvent, WatchOptions } from "./watch-event.ts";
 
 steadyClock();
 

@@ -1,14 +1,14 @@
-import { bounds } from "../bounds.js";
-import type { WatchStart } from "../connection/watch-starts.js";
-import { isTemporary } from "../errors/classification.js";
-import { Cancelled, Compacted, PermissionDenied } from "../errors/quorate-error.js";
-import type { Entry } from "../kv/entry.js";
-import { type WalkedClient, walkSubtree } from "../kv/walk.js";
-import { onceAborted } from "../process/abort-listeners.js";
-import { Handle } from "../process/handle.js";
-import { untilServed } from "../process/retry.js";
-import { KnownKeys } from "./known-keys.js";
-import type { Delivered, Watch, WatchEvent, WatcherOptions, WatchShown } from "./watch-event.js";
+import { bounds } from "../bounds.ts";
+import type { WatchStart } from "../connection/watch-starts.ts";
+import { isTemporary } from "../errors/classification.ts";
+import { Cancelled, Compacted, PermissionDenied } from "../errors/quorate-error.ts";
+import type { Entry } from "../kv/entry.ts";
+import { type WalkedClient, walkSubtree } from "../kv/walk.ts";
+import { onceAborted } from "../process/abort-listeners.ts";
+import { Handle } from "../process/handle.ts";
+import { untilServed } from "../process/retry.ts";
+import { KnownKeys } from "./known-keys.ts";
+import type { Delivered, Watch, WatchEvent, WatcherOptions, WatchShown } from "./watch-event.ts";
 
 /** The client methods that a relisting watch uses. */
 export interface RelistedClient extends WalkedClient {

@@ -1,9 +1,9 @@
-import { bounds } from "../bounds.js";
-import type { QuorateError } from "../errors/quorate-error.js";
-import { WatchConnection } from "./watch-connection.js";
-import type { WatcherOptions } from "./watch-event.js";
-import type { WatchParts } from "./watch-stream.js";
-import type { Watcher } from "./watcher.js";
+import { bounds } from "../bounds.ts";
+import type { QuorateError } from "../errors/quorate-error.ts";
+import { WatchConnection } from "./watch-connection.ts";
+import type { WatcherOptions } from "./watch-event.ts";
+import type { WatchParts } from "./watch-stream.ts";
+import type { Watcher } from "./watcher.ts";
 
 /**
  * Distributes the client's watches over streams. Those of locks have few and small events,

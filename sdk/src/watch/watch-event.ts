@@ -1,6 +1,6 @@
-import type { WatchStart } from "../connection/watch-starts.js";
-import type { Entry } from "../kv/entry.js";
-import type { LockMode } from "../kv/lock-put.js";
+import type { WatchStart } from "../connection/watch-starts.ts";
+import type { Entry } from "../kv/entry.ts";
+import type { LockMode } from "../kv/lock-put.ts";
 
 /** The fields common to all watch events. */
 interface Change {

@@ -1,5 +1,5 @@
-import { InvalidArgument } from "../errors/quorate-error.js";
-import type { WatchOptions } from "./watch-event.js";
+import { InvalidArgument } from "../errors/quorate-error.ts";
+import type { WatchOptions } from "./watch-event.ts";
 
 /** Throws InvalidArgument when the options contradict each other. */
 export function checkWatchOptions(options: WatchOptions): void {

@@ -1,11 +1,11 @@
-import { ErrorCode } from "@quorate/proto";
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { eventually } from "../../../test/eventually.js";
-import { scriptedCluster } from "../../test-support/scripted-cluster.js";
-import { WatchStarts } from "../connection/watch-starts.js";
-import { compare } from "../kv/compare.js";
-import { KvClient } from "../kv/kv-client.js";
-import { op } from "../kv/op.js";
+import { ErrorCode } from "#proto";
+import { eventually } from "../../../test/eventually.ts";
+import { scriptedCluster } from "../../test-support/scripted-cluster.ts";
+import { WatchStarts } from "../connection/watch-starts.ts";
+import { compare } from "../kv/compare.ts";
+import { KvClient } from "../kv/kv-client.ts";
+import { op } from "../kv/op.ts";
 
 const { startNode, open } = scriptedCluster();
 

@@ -1,14 +1,14 @@
 import { create } from "@bufbuild/protobuf";
-import { WatchCreateSchema } from "@quorate/proto";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { MEMBERS, ScriptedNetwork } from "../../test-support/scripted-network.js";
-import { Connections } from "../connection/connections.js";
-import { traffic } from "../connection/traffic.js";
-import { EndpointPool } from "../endpoints/endpoint-pool.js";
-import { NoQuorum } from "../errors/quorate-error.js";
-import { resolveOptions } from "../options/options.js";
-import * as immediates from "../process/immediate.js";
-import { WatchStream } from "./watch-stream.js";
+import { WatchCreateSchema } from "#proto";
+import { MEMBERS, ScriptedNetwork } from "../../test-support/scripted-network.ts";
+import { Connections } from "../connection/connections.ts";
+import { traffic } from "../connection/traffic.ts";
+import { EndpointPool } from "../endpoints/endpoint-pool.ts";
+import { NoQuorum } from "../errors/quorate-error.ts";
+import { resolveOptions } from "../options/options.ts";
+import * as immediates from "../process/immediate.ts";
+import { WatchStream } from "./watch-stream.ts";
 
 const run = (ms) => vi.advanceTimersByTimeAsync(ms);
 

@@ -1,17 +1,17 @@
-import { type Event, EventKind, type WatchCreate, type WatchEvents, type WatchInitial } from "@quorate/proto";
-import { bounds } from "../bounds.js";
-import type { WatchStart } from "../connection/watch-starts.js";
-import { duration } from "../errors/duration.js";
-import { gaveUp } from "../errors/give-up.js";
-import { mostInformativeError } from "../errors/most-informative-error.js";
-import { Cancelled, type QuorateError, TooLarge } from "../errors/quorate-error.js";
-import { Entry, entryOf, timeOf } from "../kv/entry.js";
-import { lockRequest } from "../kv/lock-put.js";
-import { int64, wirePath } from "../kv/request.js";
-import { onAbort } from "../process/abort-listeners.js";
-import { Deadline } from "../process/deadline.js";
-import { Handle } from "../process/handle.js";
-import { DeliveryBuffer, eventBytes } from "./delivery-buffer.js";
+import { type Event, EventKind, type WatchCreate, type WatchEvents, type WatchInitial } from "#proto";
+import { bounds } from "../bounds.ts";
+import type { WatchStart } from "../connection/watch-starts.ts";
+import { duration } from "../errors/duration.ts";
+import { gaveUp } from "../errors/give-up.ts";
+import { mostInformativeError } from "../errors/most-informative-error.ts";
+import { Cancelled, type QuorateError, TooLarge } from "../errors/quorate-error.ts";
+import { Entry, entryOf, timeOf } from "../kv/entry.ts";
+import { lockRequest } from "../kv/lock-put.ts";
+import { int64, wirePath } from "../kv/request.ts";
+import { onAbort } from "../process/abort-listeners.ts";
+import { Deadline } from "../process/deadline.ts";
+import { Handle } from "../process/handle.ts";
+import { DeliveryBuffer, eventBytes } from "./delivery-buffer.ts";
 import type {
   Delivered,
   Watch,
@@ -19,7 +19,7 @@ import type {
   WatchOptions,
   WatchProgress,
   WatchShown,
-} from "./watch-event.js";
+} from "./watch-event.ts";
 
 /** The connection methods that a watcher uses. */
 export interface WatchFeed {

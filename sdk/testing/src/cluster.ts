@@ -1,16 +1,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import {
-  InvalidArgument,
-  MembershipRefused,
-  OutcomeUnknown,
-  type Quorate,
-  SpaceExceeded,
-} from "@quorate/sdk";
-import { makeFolder } from "./folder.js";
-import { runJob } from "./job-run.js";
-import { Parts, readyPath } from "./parts.js";
-import { renewedLeases } from "./renewed-leases.js";
-import { loadServer, type ServerBundle } from "./server-bundle.js";
+import { InvalidArgument, MembershipRefused, OutcomeUnknown, type Quorate, SpaceExceeded } from "#sdk";
+import { makeFolder } from "./folder.ts";
+import { runJob } from "./job-run.ts";
+import { Parts, readyPath } from "./parts.ts";
+import { renewedLeases } from "./renewed-leases.ts";
+import { loadServer, type ServerBundle } from "./server-bundle.ts";
 
 /** Options of `startCluster`. */
 export interface TestClusterOptions {

@@ -1,2 +1,2 @@
 // The public API. Everything else is internal.
-export { startCluster, type TestCluster, type TestClusterOptions } from "./cluster.js";
+export { startCluster, type TestCluster, type TestClusterOptions } from "./cluster.ts";

@@ -1,5 +1,5 @@
-import { InvalidArgument, JobFailed, type Quorate } from "@quorate/sdk";
-import type { ServerBundle } from "./server-bundle.js";
+import { InvalidArgument, JobFailed, type Quorate } from "#sdk";
+import type { ServerBundle } from "./server-bundle.ts";
 
 /** How long a job that was just started may take to record its schedule, in milliseconds. */
 const START_MS = 10_000;

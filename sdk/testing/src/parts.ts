@@ -1,9 +1,9 @@
 import { join } from "node:path";
-import { connect, type Quorate } from "@quorate/sdk";
-import { removeFolder } from "./folder.js";
-import { freePorts } from "./ports.js";
-import type { InProcessServer, ServerBundle } from "./server-bundle.js";
-import { TcpProxy } from "./tcp-proxy.js";
+import { connect, type Quorate } from "#sdk";
+import { removeFolder } from "./folder.ts";
+import { freePorts } from "./ports.ts";
+import type { InProcessServer, ServerBundle } from "./server-bundle.ts";
+import { TcpProxy } from "./tcp-proxy.ts";
 
 const HEARTBEAT_MS = 20;
 const ELECTION_TIMEOUT_MS = 200;

@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { connect, createServer, type Server, type Socket } from "node:net";
-import { DelayLine } from "./delay-line.js";
+import { DelayLine } from "./delay-line.ts";
 
 /** A direction within a connection: from the dialing side to the dialed one, or back. */
 export type Direction = "outbound" | "inbound";

@@ -1,4 +1,5 @@
-import type * as v1 from "@quorate/proto";
+import type * as cluster from "#proto/v1/cluster";
+import type * as v1 from "#proto/v1/types";
 
 /** Fields that are typed as required, because the responses that the page reads always set them. */
 type Present = "path" | "name" | "port" | "code";
@@ -74,13 +75,13 @@ export interface Rights {
   readonly configuration?: string;
 }
 
-export type Status = Partial<Json<Omit<v1.StatusResponse, "role">>> & {
-  readonly role?: `ROLE_${Exclude<keyof typeof v1.Role, "UNSPECIFIED">}`;
+export type Status = Partial<Json<Omit<cluster.StatusResponse, "role">>> & {
+  readonly role?: `ROLE_${Exclude<keyof typeof cluster.Role, "UNSPECIFIED">}`;
 };
 
-export type Report = Json<v1.ReportResponse>;
+export type Report = Json<cluster.ReportResponse>;
 
-export interface Member extends Json<v1.Member> {
+export interface Member extends Json<cluster.Member> {
   readonly status?: Status;
   readonly report?: Report;
   /** Why the member did not respond. */

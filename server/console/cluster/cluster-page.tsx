@@ -1,16 +1,16 @@
-import { type Finding, severityLabels, worstFirst } from "@quorate/common/health/finding";
 import { useRef, useState } from "preact/hooks";
-import { type Me, type Member, numberOf, type Survey } from "../api/messages.js";
-import { call, NO_RESPONSE } from "../api/request.js";
-import { Advice } from "../parts/advice.js";
-import { Alert } from "../parts/alert.js";
-import { count, counted, moment } from "../parts/quantity.js";
-import { Sparkline } from "../parts/sparkline.js";
-import { useLoaded } from "../parts/use-loaded.js";
-import { findingsOf, leadershipIn, withoutLostLeader } from "./findings.js";
-import { type MemberAction, MemberActionDialog } from "./member-action.js";
-import { Members } from "./members.js";
-import { type Rate, rateBetween, type Totals, totalsOf } from "./rates.js";
+import { type Finding, severityLabels, worstFirst } from "#common/health/finding";
+import { type Me, type Member, numberOf, type Survey } from "../api/messages.ts";
+import { call, NO_RESPONSE } from "../api/request.ts";
+import { Advice } from "../parts/advice.tsx";
+import { Alert } from "../parts/alert.tsx";
+import { count, counted, moment } from "../parts/quantity.ts";
+import { Sparkline } from "../parts/sparkline.tsx";
+import { useLoaded } from "../parts/use-loaded.ts";
+import { findingsOf, leadershipIn, withoutLostLeader } from "./findings.ts";
+import { type MemberAction, MemberActionDialog } from "./member-action.tsx";
+import { Members } from "./members.tsx";
+import { type Rate, rateBetween, type Totals, totalsOf } from "./rates.ts";
 
 /**
  * The interval between polls of the members in milliseconds, and the samples per chart (five minutes' worth).

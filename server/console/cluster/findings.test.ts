@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import type { Member, Report, Status } from "../api/messages.js";
-import { findingsOf, leadershipIn, withoutLostLeader } from "./findings.js";
+import type { Member, Report, Status } from "../api/messages.ts";
+import { findingsOf, leadershipIn, withoutLostLeader } from "./findings.ts";
 
 // The health checks are tested elsewhere. These tests verify that every field of a member's report is passed
 // to them.

@@ -1,6 +1,6 @@
-import { checkHealth } from "@quorate/common/health/checks";
-import type { Finding } from "@quorate/common/health/finding";
-import { majorityOf } from "@quorate/common/health/membership";
+import { checkHealth } from "#common/health/checks";
+import type { Finding } from "#common/health/finding";
+import { majorityOf } from "#common/health/membership";
 import {
   type Leadership,
   leadershipOf,
@@ -8,8 +8,8 @@ import {
   type NodeSurvey,
   type ReportInfo,
   type StatusInfo,
-} from "@quorate/common/health/survey";
-import { type Member, numberOf, type Report, type Status, type Survey } from "../api/messages.js";
+} from "#common/health/survey";
+import { type Member, numberOf, type Report, type Status, type Survey } from "../api/messages.ts";
 
 /** The uncertainty of a reported clock: half of the 1.5 s that the server waits for the members' reports. */
 const CLOCK_ERROR_MS = 750;

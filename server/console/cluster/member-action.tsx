@@ -1,8 +1,8 @@
 import { useState } from "preact/hooks";
-import type { Member } from "../api/messages.js";
-import { call } from "../api/request.js";
-import { Confirm } from "../parts/dialog.js";
-import { TextField } from "../parts/text-field.js";
+import type { Member } from "../api/messages.ts";
+import { call } from "../api/request.ts";
+import { Confirm } from "../parts/dialog.tsx";
+import { TextField } from "../parts/text-field.tsx";
 
 /** An administrative action on a member. */
 export type MemberAction =

@@ -1,6 +1,6 @@
-import { type Member, numberOf } from "../api/messages.js";
-import { bytes, count, counted, span } from "../parts/quantity.js";
-import type { MemberAction } from "./member-action.js";
+import { type Member, numberOf } from "../api/messages.ts";
+import { bytes, count, counted, span } from "../parts/quantity.ts";
+import type { MemberAction } from "./member-action.tsx";
 
 interface MembersProps {
   readonly members: readonly Member[];

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { rateBetween, totalsOf } from "./rates.js";
+import { rateBetween, totalsOf } from "./rates.ts";
 
 const at = (second: number, count?: number) => {
   const operations = [

@@ -1,4 +1,4 @@
-import { type Member, numberOf } from "../api/messages.js";
+import { type Member, numberOf } from "../api/messages.ts";
 
 /** The counters of one node since it started. */
 interface Counters {

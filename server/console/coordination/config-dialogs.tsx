@@ -1,14 +1,14 @@
-import { parseObject } from "@quorate/common/json";
-import type { Entry } from "../api/messages.js";
-import { call } from "../api/request.js";
-import { Difference } from "../keys/difference.js";
-import { NoteField, noteIn } from "../keys/note-field.js";
-import { save } from "../keys/save.js";
-import { bytesOf, fieldOf, jsonOf, textOf } from "../keys/value.js";
-import { Confirm } from "../parts/dialog.js";
-import { useLoaded } from "../parts/use-loaded.js";
-import { Waiting } from "../parts/waiting.js";
-import { objectIn, parsed } from "./flags.js";
+import { parseObject } from "#common/json";
+import type { Entry } from "../api/messages.ts";
+import { call } from "../api/request.ts";
+import { Difference } from "../keys/difference.tsx";
+import { NoteField, noteIn } from "../keys/note-field.tsx";
+import { save } from "../keys/save.ts";
+import { bytesOf, fieldOf, jsonOf, textOf } from "../keys/value.ts";
+import { Confirm } from "../parts/dialog.tsx";
+import { useLoaded } from "../parts/use-loaded.ts";
+import { Waiting } from "../parts/waiting.tsx";
+import { objectIn, parsed } from "./flags.ts";
 
 const CHANGED = "The configuration changed after the preview, so nothing was published.";
 

@@ -1,15 +1,15 @@
-import { parseObject } from "@quorate/common/json";
-import { ConfigPaths, configBounds } from "@quorate/common/recipes/configurations";
 import { useState } from "preact/hooks";
-import { type Entry, numberOf, timeOf } from "../api/messages.js";
-import { call } from "../api/request.js";
-import { Difference } from "../keys/difference.js";
-import { bytesOf, textOf } from "../keys/value.js";
-import { ChangeButton } from "../parts/change-button.js";
-import { count, moment } from "../parts/quantity.js";
-import { useLoaded } from "../parts/use-loaded.js";
-import { Waiting } from "../parts/waiting.js";
-import { documentsText, RollBack } from "./config-dialogs.js";
+import { parseObject } from "#common/json";
+import { ConfigPaths, configBounds } from "#common/recipes/configurations";
+import { type Entry, numberOf, timeOf } from "../api/messages.ts";
+import { call } from "../api/request.ts";
+import { Difference } from "../keys/difference.tsx";
+import { bytesOf, textOf } from "../keys/value.ts";
+import { ChangeButton } from "../parts/change-button.tsx";
+import { count, moment } from "../parts/quantity.ts";
+import { useLoaded } from "../parts/use-loaded.ts";
+import { Waiting } from "../parts/waiting.tsx";
+import { documentsText, RollBack } from "./config-dialogs.tsx";
 
 interface Version {
   readonly revision: string;

@@ -1,16 +1,16 @@
 import { useState } from "preact/hooks";
-import { type Entry, type Me, numberOf } from "../api/messages.js";
-import { addressOf } from "../frame/route.js";
-import { bytesOf, textOf } from "../keys/value.js";
-import { ChangeButton } from "../parts/change-button.js";
-import { count, counted } from "../parts/quantity.js";
-import { Table } from "../parts/table.js";
-import { useFilter } from "../parts/use-filter.js";
-import { type FlagSwitch, SwitchFlag } from "./config-dialogs.js";
-import { ConfigVersions } from "./config-versions.js";
-import { flagsIn, parsed } from "./flags.js";
-import { SearchSummary } from "./search-summary.js";
-import { useFound } from "./use-found.js";
+import { type Entry, type Me, numberOf } from "../api/messages.ts";
+import { addressOf } from "../frame/route.ts";
+import { bytesOf, textOf } from "../keys/value.ts";
+import { ChangeButton } from "../parts/change-button.tsx";
+import { count, counted } from "../parts/quantity.ts";
+import { Table } from "../parts/table.tsx";
+import { useFilter } from "../parts/use-filter.tsx";
+import { type FlagSwitch, SwitchFlag } from "./config-dialogs.tsx";
+import { ConfigVersions } from "./config-versions.tsx";
+import { flagsIn, parsed } from "./flags.ts";
+import { SearchSummary } from "./search-summary.tsx";
+import { useFound } from "./use-found.ts";
 
 interface Configuration {
   readonly path: string;

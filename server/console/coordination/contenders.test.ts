@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import type { Entry } from "../api/messages.js";
-import { contendedIn } from "./contenders.js";
+import type { Entry } from "../api/messages.ts";
+import { contendedIn } from "./contenders.ts";
 
 const queued = (queue: string, revision: number, value = ""): Entry => ({
   path: `${queue}/${String(revision).padStart(16, "0")}`,

@@ -1,7 +1,7 @@
-import { allContenders, type ContenderEntry } from "@quorate/common/recipes/lock-contenders";
-import { releaseRequestTarget } from "@quorate/common/recipes/lock-queues";
-import { type Entry, numberOf } from "../api/messages.js";
-import { bytesOf, textOf } from "../keys/value.js";
+import { allContenders, type ContenderEntry } from "#common/recipes/lock-contenders";
+import { releaseRequestTarget } from "#common/recipes/lock-queues";
+import { type Entry, numberOf } from "../api/messages.ts";
+import { bytesOf, textOf } from "../keys/value.ts";
 
 /** A holder or waiter of a lock. */
 export interface Contender {

@@ -1,12 +1,12 @@
-import type { Me } from "../api/messages.js";
-import { Tabs } from "../parts/tabs.js";
-import { Configurations } from "./configurations.js";
-import { Jobs } from "./jobs.js";
-import { Locks } from "./locks.js";
-import { Queues } from "./queues.js";
-import { Services } from "./services.js";
-import { Sessions } from "./sessions.js";
-import { WorkGroups } from "./work-groups.js";
+import type { Me } from "../api/messages.ts";
+import { Tabs } from "../parts/tabs.tsx";
+import { Configurations } from "./configurations.tsx";
+import { Jobs } from "./jobs.tsx";
+import { Locks } from "./locks.tsx";
+import { Queues } from "./queues.tsx";
+import { Services } from "./services.tsx";
+import { Sessions } from "./sessions.tsx";
+import { WorkGroups } from "./work-groups.tsx";
 
 const titles = {
   locks: "Locks and elections",

@@ -1,20 +1,20 @@
-import { nameOf } from "@quorate/common/key-paths";
-import { type LetterStore, readDeadLetters, removeDeadLetters } from "@quorate/common/recipes/dead-letters";
-import { QueuePaths } from "@quorate/common/recipes/message-queues";
 import { useState } from "preact/hooks";
-import { type Entry, numberOf, type Rights, timeOf } from "../api/messages.js";
-import { call } from "../api/request.js";
-import type { TxnResponse } from "../keys/save.js";
-import { bytesOf, textOf } from "../keys/value.js";
-import { ChangeButton } from "../parts/change-button.js";
-import { Confirm } from "../parts/dialog.js";
-import { KeyLink } from "../parts/key-link.js";
-import { announce } from "../parts/notice.js";
-import { Pager, usePages } from "../parts/pager.js";
-import { counted, moment } from "../parts/quantity.js";
-import { Table } from "../parts/table.js";
-import { useLoaded } from "../parts/use-loaded.js";
-import { Waiting } from "../parts/waiting.js";
+import { nameOf } from "#common/key-paths";
+import { type LetterStore, readDeadLetters, removeDeadLetters } from "#common/recipes/dead-letters";
+import { QueuePaths } from "#common/recipes/message-queues";
+import { type Entry, numberOf, type Rights, timeOf } from "../api/messages.ts";
+import { call } from "../api/request.ts";
+import type { TxnResponse } from "../keys/save.ts";
+import { bytesOf, textOf } from "../keys/value.ts";
+import { ChangeButton } from "../parts/change-button.tsx";
+import { Confirm } from "../parts/dialog.tsx";
+import { KeyLink } from "../parts/key-link.tsx";
+import { announce } from "../parts/notice.tsx";
+import { Pager, usePages } from "../parts/pager.tsx";
+import { counted, moment } from "../parts/quantity.ts";
+import { Table } from "../parts/table.tsx";
+import { useLoaded } from "../parts/use-loaded.ts";
+import { Waiting } from "../parts/waiting.tsx";
 
 const PAGE_LETTERS = 50;
 

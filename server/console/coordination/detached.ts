@@ -1,6 +1,6 @@
-import { detachedRemainingMs } from "@quorate/common/recipes/lock-holders";
-import { type Entry, type Lease, numberOf } from "../api/messages.js";
-import { call } from "../api/request.js";
+import { detachedRemainingMs } from "#common/recipes/lock-holders";
+import { type Entry, type Lease, numberOf } from "../api/messages.ts";
+import { call } from "../api/request.ts";
 
 /** Reads a lease; undefined if it does not exist. */
 export async function readLease(leaseId: string) {

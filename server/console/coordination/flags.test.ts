@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { fieldOf } from "../keys/value.js";
-import { flagsIn } from "./flags.js";
+import { fieldOf } from "../keys/value.ts";
+import { flagsIn } from "./flags.ts";
 
 const entry = (value: unknown) => ({ path: "/f/flags", value: fieldOf(JSON.stringify(value)) });
 

@@ -1,5 +1,5 @@
-import type { Entry } from "../api/messages.js";
-import { bytesOf, textOf } from "../keys/value.js";
+import type { Entry } from "../api/messages.ts";
+import { bytesOf, textOf } from "../keys/value.ts";
 
 /** A feature flag, as its document defines it. */
 export interface Flag {

@@ -1,17 +1,17 @@
-import { formatClient } from "@quorate/common/client-info";
-import { span } from "@quorate/common/format";
-import { durationMsOf, type Job, type JobProblem, scheduleText } from "@quorate/common/health/jobs";
 import { useState } from "preact/hooks";
-import type { Me } from "../api/messages.js";
-import { Advice } from "../parts/advice.js";
-import { ChangeButton } from "../parts/change-button.js";
-import { KeyLink } from "../parts/key-link.js";
-import { moment } from "../parts/quantity.js";
-import { Table } from "../parts/table.js";
-import { useFilter } from "../parts/use-filter.js";
-import { RunJob } from "./run-job.js";
-import { SearchSummary } from "./search-summary.js";
-import { useFound } from "./use-found.js";
+import { formatClient } from "#common/client-info";
+import { span } from "#common/format";
+import { durationMsOf, type Job, type JobProblem, scheduleText } from "#common/health/jobs";
+import type { Me } from "../api/messages.ts";
+import { Advice } from "../parts/advice.tsx";
+import { ChangeButton } from "../parts/change-button.tsx";
+import { KeyLink } from "../parts/key-link.tsx";
+import { moment } from "../parts/quantity.ts";
+import { Table } from "../parts/table.tsx";
+import { useFilter } from "../parts/use-filter.tsx";
+import { RunJob } from "./run-job.tsx";
+import { SearchSummary } from "./search-summary.tsx";
+import { useFound } from "./use-found.ts";
 
 interface ListedJob extends Job {
   readonly path: string;

@@ -1,15 +1,15 @@
-import { detachedText } from "@quorate/common/format";
 import { useState } from "preact/hooks";
-import { type Me, timeOf } from "../api/messages.js";
-import { ChangeButton } from "../parts/change-button.js";
-import { KeyLink } from "../parts/key-link.js";
-import { count, span } from "../parts/quantity.js";
-import { useLoaded } from "../parts/use-loaded.js";
-import { asDetached, type Contended, type Contender } from "./contenders.js";
-import { remainingMsOf } from "./detached.js";
-import { ReleaseLock } from "./release-lock.js";
-import type { AcquiredAt } from "./use-acquired.js";
-import type { ClientOf } from "./use-clients.js";
+import { detachedText } from "#common/format";
+import { type Me, timeOf } from "../api/messages.ts";
+import { ChangeButton } from "../parts/change-button.tsx";
+import { KeyLink } from "../parts/key-link.tsx";
+import { count, span } from "../parts/quantity.ts";
+import { useLoaded } from "../parts/use-loaded.ts";
+import { asDetached, type Contended, type Contender } from "./contenders.ts";
+import { remainingMsOf } from "./detached.ts";
+import { ReleaseLock } from "./release-lock.tsx";
+import type { AcquiredAt } from "./use-acquired.ts";
+import type { ClientOf } from "./use-clients.ts";
 
 /** The maximum number of other held locks shown beside a waiter. */
 const HELD_SHOWN = 3;

@@ -1,13 +1,13 @@
-import type { Entry, Me } from "../api/messages.js";
-import { count } from "../parts/quantity.js";
-import { useFilter } from "../parts/use-filter.js";
-import { contendedIn } from "./contenders.js";
-import { LockCard } from "./lock-card.js";
-import { SearchSummary } from "./search-summary.js";
-import { useAcquired } from "./use-acquired.js";
-import { useClients } from "./use-clients.js";
-import { useFound } from "./use-found.js";
-import { findDeadlocks, heldBy, type Wait } from "./waits.js";
+import type { Entry, Me } from "../api/messages.ts";
+import { count } from "../parts/quantity.ts";
+import { useFilter } from "../parts/use-filter.tsx";
+import { contendedIn } from "./contenders.ts";
+import { LockCard } from "./lock-card.tsx";
+import { SearchSummary } from "./search-summary.tsx";
+import { useAcquired } from "./use-acquired.ts";
+import { useClients } from "./use-clients.ts";
+import { useFound } from "./use-found.ts";
+import { findDeadlocks, heldBy, type Wait } from "./waits.ts";
 
 /** The minimum interval between polls, in milliseconds. */
 const POLL_MS = 2_000;

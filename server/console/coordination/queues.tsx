@@ -1,13 +1,13 @@
-import type { QueueCount } from "@quorate/common/recipes/queue-count";
 import { useState } from "preact/hooks";
-import type { Me } from "../api/messages.js";
-import { KeyLink } from "../parts/key-link.js";
-import { count } from "../parts/quantity.js";
-import { Table } from "../parts/table.js";
-import { useFilter } from "../parts/use-filter.js";
-import { DeadLetters } from "./dead-letters.js";
-import { SearchSummary } from "./search-summary.js";
-import { useFound } from "./use-found.js";
+import type { QueueCount } from "#common/recipes/queue-count";
+import type { Me } from "../api/messages.ts";
+import { KeyLink } from "../parts/key-link.tsx";
+import { count } from "../parts/quantity.ts";
+import { Table } from "../parts/table.tsx";
+import { useFilter } from "../parts/use-filter.tsx";
+import { DeadLetters } from "./dead-letters.tsx";
+import { SearchSummary } from "./search-summary.tsx";
+import { useFound } from "./use-found.ts";
 
 interface Queue extends QueueCount {
   readonly path: string;

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { rangesOf } from "./ranges.js";
+import { rangesOf } from "./ranges.ts";
 
 it.each([
   [[], ""],

@@ -1,11 +1,11 @@
-import { holderRelease, revokeIfEmpty } from "@quorate/common/recipes/lock-holders";
 import { useState } from "preact/hooks";
-import { numberOf } from "../api/messages.js";
-import { call } from "../api/request.js";
-import { fieldOf } from "../keys/value.js";
-import { Confirm } from "../parts/dialog.js";
-import type { Contender } from "./contenders.js";
-import { readLease, remainingMsOf } from "./detached.js";
+import { holderRelease, revokeIfEmpty } from "#common/recipes/lock-holders";
+import { numberOf } from "../api/messages.ts";
+import { call } from "../api/request.ts";
+import { fieldOf } from "../keys/value.ts";
+import { Confirm } from "../parts/dialog.tsx";
+import type { Contender } from "./contenders.ts";
+import { readLease, remainingMsOf } from "./detached.ts";
 
 interface ReleaseLockProps {
   readonly lock: string;

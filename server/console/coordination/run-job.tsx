@@ -1,7 +1,7 @@
-import { jobRequestPath } from "@quorate/common/recipes/job-record";
-import { call } from "../api/request.js";
-import type { TxnResponse } from "../keys/save.js";
-import { Confirm } from "../parts/dialog.js";
+import { jobRequestPath } from "#common/recipes/job-record";
+import { call } from "../api/request.ts";
+import type { TxnResponse } from "../keys/save.ts";
+import { Confirm } from "../parts/dialog.tsx";
 
 /** Milliseconds after which a request is withdrawn, so that it cannot cause a run much later. */
 const REQUEST_TTL_MS = 60_000;

@@ -1,8 +1,8 @@
 import type { ComponentChildren } from "preact";
-import type { Me } from "../api/messages.js";
-import { NoMatch } from "../parts/use-filter.js";
-import type { Loaded } from "../parts/use-loaded.js";
-import { Waiting } from "../parts/waiting.js";
+import type { Me } from "../api/messages.ts";
+import { NoMatch } from "../parts/use-filter.tsx";
+import type { Loaded } from "../parts/use-loaded.ts";
+import { Waiting } from "../parts/waiting.tsx";
 
 interface SearchSummaryProps {
   readonly me: Me;

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { searchedPath } from "./searched-path.js";
+import { searchedPath } from "./searched-path.ts";
 
 it("searches the directory that a filter names", () => {
   expect(["/team/a/", "/lo", "team", "/"].map(searchedPath)).toEqual([

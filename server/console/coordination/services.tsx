@@ -1,10 +1,10 @@
-import type { InstanceDetails } from "@quorate/common/recipes/service-instances";
-import type { Me } from "../api/messages.js";
-import { KeyLink } from "../parts/key-link.js";
-import { useFilter } from "../parts/use-filter.js";
-import { SearchSummary } from "./search-summary.js";
-import { useClients } from "./use-clients.js";
-import { useFound } from "./use-found.js";
+import type { InstanceDetails } from "#common/recipes/service-instances";
+import type { Me } from "../api/messages.ts";
+import { KeyLink } from "../parts/key-link.tsx";
+import { useFilter } from "../parts/use-filter.tsx";
+import { SearchSummary } from "./search-summary.tsx";
+import { useClients } from "./use-clients.ts";
+import { useFound } from "./use-found.ts";
 
 /** Milliseconds between updates. */
 const POLL_MS = 3_000;

@@ -1,15 +1,15 @@
-import { formatClient } from "@quorate/common/client-info";
 import { useState } from "preact/hooks";
-import { type Lease, type Me, numberOf } from "../api/messages.js";
-import { call } from "../api/request.js";
-import { ChangeButton } from "../parts/change-button.js";
-import { Confirm } from "../parts/dialog.js";
-import { KeyLink } from "../parts/key-link.js";
-import { count, counted, span } from "../parts/quantity.js";
-import { Table } from "../parts/table.js";
-import { NoMatch, useFilter } from "../parts/use-filter.js";
-import { Waiting } from "../parts/waiting.js";
-import { useSessions } from "./use-sessions.js";
+import { formatClient } from "#common/client-info";
+import { type Lease, type Me, numberOf } from "../api/messages.ts";
+import { call } from "../api/request.ts";
+import { ChangeButton } from "../parts/change-button.tsx";
+import { Confirm } from "../parts/dialog.tsx";
+import { KeyLink } from "../parts/key-link.tsx";
+import { count, counted, span } from "../parts/quantity.ts";
+import { Table } from "../parts/table.tsx";
+import { NoMatch, useFilter } from "../parts/use-filter.tsx";
+import { Waiting } from "../parts/waiting.tsx";
+import { useSessions } from "./use-sessions.tsx";
 
 /** Maximum number of keys shown in the confirmation dialog. The session list returns no more per session. */
 const PREVIEWED_KEYS = 50;

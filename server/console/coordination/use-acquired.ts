@@ -1,6 +1,6 @@
 import { useRef } from "preact/hooks";
-import { call } from "../api/request.js";
-import { useLoaded } from "../parts/use-loaded.js";
+import { call } from "../api/request.ts";
+import { useLoaded } from "../parts/use-loaded.ts";
 
 /**
  * Returns the Unix time in milliseconds at which a holder acquired its lock, given the path of its entry;

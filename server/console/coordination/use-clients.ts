@@ -1,6 +1,6 @@
 import { useRef } from "preact/hooks";
-import { call } from "../api/request.js";
-import { useLoaded } from "../parts/use-loaded.js";
+import { call } from "../api/request.ts";
+import { useLoaded } from "../parts/use-loaded.ts";
 
 /** The application, host and PID of a session; undefined if they are unknown or hidden from the user. */
 export type ClientOf = (leaseId: string | undefined) => string | undefined;

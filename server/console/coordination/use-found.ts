@@ -1,7 +1,7 @@
-import type { Found, Me } from "../api/messages.js";
-import { call } from "../api/request.js";
-import { type Loaded, useLoaded } from "../parts/use-loaded.js";
-import { searchedPath } from "./searched-path.js";
+import type { Found, Me } from "../api/messages.ts";
+import { call } from "../api/request.ts";
+import { type Loaded, useLoaded } from "../parts/use-loaded.ts";
+import { searchedPath } from "./searched-path.ts";
 
 /** Poll interval in milliseconds. It is long because each poll reads the names of many keys. */
 const POLL_MS = 10_000;

@@ -1,8 +1,8 @@
 import { useLayoutEffect } from "preact/hooks";
-import type { Holdings } from "../api/messages.js";
-import { call } from "../api/request.js";
-import { Pager, usePages } from "../parts/pager.js";
-import { useLoaded } from "../parts/use-loaded.js";
+import type { Holdings } from "../api/messages.ts";
+import { call } from "../api/request.ts";
+import { Pager, usePages } from "../parts/pager.tsx";
+import { useLoaded } from "../parts/use-loaded.ts";
 
 /** The minimum interval between polls, in milliseconds. */
 const POLL_MS = 2_000;

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import type { Contended } from "./contenders.js";
-import { findDeadlocks, heldBy } from "./waits.js";
+import type { Contended } from "./contenders.ts";
+import { findDeadlocks, heldBy } from "./waits.ts";
 
 /** Builds a lock whose queue contains the given sessions. The first one is the holder. */
 const lock = (key: string, ...leases: string[]): Contended => ({

@@ -1,4 +1,4 @@
-import type { Contended, Contender } from "./contenders.js";
+import type { Contended, Contender } from "./contenders.ts";
 
 /** The locks that each session holds, by lease ID. */
 export function heldBy(locks: readonly Contended[]): ReadonlyMap<string, readonly string[]> {

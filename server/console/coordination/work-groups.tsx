@@ -1,12 +1,12 @@
-import type { Me } from "../api/messages.js";
-import { KeyLink } from "../parts/key-link.js";
-import { count, counted } from "../parts/quantity.js";
-import { Table } from "../parts/table.js";
-import { useFilter } from "../parts/use-filter.js";
-import { rangesOf } from "./ranges.js";
-import { SearchSummary } from "./search-summary.js";
-import { type ClientOf, useClients } from "./use-clients.js";
-import { useFound } from "./use-found.js";
+import type { Me } from "../api/messages.ts";
+import { KeyLink } from "../parts/key-link.tsx";
+import { count, counted } from "../parts/quantity.ts";
+import { Table } from "../parts/table.tsx";
+import { useFilter } from "../parts/use-filter.tsx";
+import { rangesOf } from "./ranges.ts";
+import { SearchSummary } from "./search-summary.tsx";
+import { type ClientOf, useClients } from "./use-clients.ts";
+import { useFound } from "./use-found.ts";
 
 interface Worker {
   readonly id: string;

@@ -1,22 +1,22 @@
 import { useEffect, useState } from "preact/hooks";
-import type { Me } from "../api/messages.js";
-import { call, messageOf } from "../api/request.js";
-import { ClusterPage } from "../cluster/cluster-page.js";
-import { CoordinationPage } from "../coordination/coordination-page.js";
-import { hasDrafts } from "../keys/drafts.js";
-import { KeysPage } from "../keys/keys-page.js";
-import { MayAudit } from "../keys/use-authors.js";
-import { Alert } from "../parts/alert.js";
-import { ReadOnly } from "../parts/change-button.js";
-import { Dialog, PageHidden } from "../parts/dialog.js";
-import { Icon } from "../parts/icon.js";
-import { Notice } from "../parts/notice.js";
-import { SecurityPage } from "../security/security-page.js";
-import { addressOf, type Page, pages, type Route, useRoute } from "./route.js";
-import { SignIn } from "./sign-in.js";
-import { StaleBanner } from "./stale-banner.js";
-import { themes, useTheme } from "./theme.js";
-import { useVisitor } from "./use-visitor.js";
+import type { Me } from "../api/messages.ts";
+import { call, messageOf } from "../api/request.ts";
+import { ClusterPage } from "../cluster/cluster-page.tsx";
+import { CoordinationPage } from "../coordination/coordination-page.tsx";
+import { hasDrafts } from "../keys/drafts.ts";
+import { KeysPage } from "../keys/keys-page.tsx";
+import { MayAudit } from "../keys/use-authors.ts";
+import { Alert } from "../parts/alert.tsx";
+import { ReadOnly } from "../parts/change-button.tsx";
+import { Dialog, PageHidden } from "../parts/dialog.tsx";
+import { Icon } from "../parts/icon.tsx";
+import { Notice } from "../parts/notice.tsx";
+import { SecurityPage } from "../security/security-page.tsx";
+import { addressOf, type Page, pages, type Route, useRoute } from "./route.ts";
+import { SignIn } from "./sign-in.tsx";
+import { StaleBanner } from "./stale-banner.tsx";
+import { themes, useTheme } from "./theme.ts";
+import { useVisitor } from "./use-visitor.ts";
 
 const titles: Readonly<Record<Page, string>> = {
   cluster: "Cluster",

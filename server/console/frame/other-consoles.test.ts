@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { otherConsoles } from "./other-consoles.js";
+import { otherConsoles } from "./other-consoles.ts";
 
 const members = [
   { name: "n1", clientEndpoint: "127.0.0.1:7400" },

@@ -1,4 +1,4 @@
-import type { Member } from "../api/messages.js";
+import type { Member } from "../api/messages.ts";
 
 /** The console of another node. */
 export interface OtherConsole {

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { addressOf, routeOf } from "./route.js";
+import { addressOf, routeOf } from "./route.ts";
 
 it.each(["", "/a/b c", "/etcd:x", "/100%/#?", "etcd:foo", "etcd:/app/", "etcd:%00/a"])(
   "round-trips the key %j through its URL",

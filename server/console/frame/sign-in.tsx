@@ -1,8 +1,8 @@
 import { useState } from "preact/hooks";
-import type { Me } from "../api/messages.js";
-import { call, messageOf } from "../api/request.js";
-import { Alert } from "../parts/alert.js";
-import { Choice } from "../parts/choice.js";
+import type { Me } from "../api/messages.ts";
+import { call, messageOf } from "../api/request.ts";
+import { Alert } from "../parts/alert.tsx";
+import { Choice } from "../parts/choice.tsx";
 
 const ways = { token: "Token", password: "Password" } as const;
 const stored = "quorate-sign-in";

@@ -1,7 +1,7 @@
-import type { Me, Member, Status } from "../api/messages.js";
-import { call, NO_RESPONSE } from "../api/request.js";
-import { useLoaded } from "../parts/use-loaded.js";
-import { otherConsoles } from "./other-consoles.js";
+import type { Me, Member, Status } from "../api/messages.ts";
+import { call, NO_RESPONSE } from "../api/request.ts";
+import { useLoaded } from "../parts/use-loaded.ts";
+import { otherConsoles } from "./other-consoles.ts";
 
 /** The interval between checks of the node's health, in milliseconds. */
 const POLL_MS = 3_000;

@@ -1,7 +1,7 @@
 import { useLayoutEffect, useState } from "preact/hooks";
-import type { Me } from "../api/messages.js";
-import { call, isDenied, messageOf, onSignedOut } from "../api/request.js";
-import { forgetDrafts } from "../keys/drafts.js";
+import type { Me } from "../api/messages.ts";
+import { call, isDenied, messageOf, onSignedOut } from "../api/request.ts";
+import { forgetDrafts } from "../keys/drafts.ts";
 
 /** The delay before retrying a node that did not respond, in milliseconds. */
 const RETRY_MS = 2_000;

@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { expect, it } from "vitest";
-import { linesBetween } from "./changes.js";
+import { linesBetween } from "./changes.ts";
 
 const side = (lines, without) => lines.flatMap(({ kind, text }) => (kind === without ? [] : text)).join("\n");
 

@@ -7,9 +7,9 @@ import { linter } from "@codemirror/lint";
 import { Compartment, EditorState, type Extension } from "@codemirror/state";
 import { EditorView, highlightSpecialChars, keymap, lineNumbers } from "@codemirror/view";
 import { tags } from "@lezer/highlight";
-import { withLineFeeds } from "./line-endings.js";
-import { formatted, syntaxProblem } from "./syntax.js";
-import type { Language } from "./value.js";
+import { withLineFeeds } from "./line-endings.ts";
+import { formatted, syntaxProblem } from "./syntax.ts";
+import type { Language } from "./value.ts";
 
 /** Milliseconds after the last keystroke at which the text is validated. */
 const VALIDATION_DELAY_MS = 300;

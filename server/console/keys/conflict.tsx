@@ -1,10 +1,10 @@
 import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
-import type { Entry } from "../api/messages.js";
-import { messageOf } from "../api/request.js";
-import { Alert } from "../parts/alert.js";
-import { Difference } from "./difference.js";
-import { type Draft, rebase, savedText, textIn } from "./draft.js";
-import { useSyntaxCheck } from "./use-syntax-check.js";
+import type { Entry } from "../api/messages.ts";
+import { messageOf } from "../api/request.ts";
+import { Alert } from "../parts/alert.tsx";
+import { Difference } from "./difference.tsx";
+import { type Draft, rebase, savedText, textIn } from "./draft.ts";
+import { useSyntaxCheck } from "./use-syntax-check.ts";
 
 interface ConflictProps {
   readonly draft: Draft;

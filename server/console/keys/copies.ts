@@ -1,7 +1,7 @@
-import type { CopyTarget, Lifetime, PresentKey } from "@quorate/common/backup/copy-plan";
-import { type Entry, type Lease, numberOf } from "../api/messages.js";
-import { ApiError, call } from "../api/request.js";
-import { decoded } from "./exported-key.js";
+import type { CopyTarget, Lifetime, PresentKey } from "#common/backup/copy-plan";
+import { type Entry, type Lease, numberOf } from "../api/messages.ts";
+import { ApiError, call } from "../api/request.ts";
+import { decoded } from "./exported-key.ts";
 
 /** Stands for the history ID if a key is copied within its cluster. */
 const THIS_CLUSTER = "this cluster";

@@ -1,17 +1,17 @@
-import { isInside } from "@quorate/common/key-paths";
-import { shellWord } from "@quorate/common/shell-word";
 import { useRef, useState } from "preact/hooks";
-import { messageOf } from "../api/request.js";
-import { keyAddress } from "../frame/route.js";
-import { Confirm } from "../parts/dialog.js";
-import { announce } from "../parts/notice.js";
-import { counted } from "../parts/quantity.js";
-import { TextField } from "../parts/text-field.js";
-import { useLoaded } from "../parts/use-loaded.js";
-import { visibleName } from "../parts/visible-name.js";
-import { named } from "./import-preview.js";
-import { checkQuotasCanMove, moveQuotas, quotasAt } from "./moved-quotas.js";
-import { copy, isCopied, subtreeAt } from "./subtree-copy.js";
+import { isInside } from "#common/key-paths";
+import { shellWord } from "#common/shell-word";
+import { messageOf } from "../api/request.ts";
+import { keyAddress } from "../frame/route.ts";
+import { Confirm } from "../parts/dialog.tsx";
+import { announce } from "../parts/notice.tsx";
+import { counted } from "../parts/quantity.ts";
+import { TextField } from "../parts/text-field.tsx";
+import { useLoaded } from "../parts/use-loaded.ts";
+import { visibleName } from "../parts/visible-name.ts";
+import { named } from "./import-preview.tsx";
+import { checkQuotasCanMove, moveQuotas, quotasAt } from "./moved-quotas.ts";
+import { copy, isCopied, subtreeAt } from "./subtree-copy.ts";
 
 interface CopyKeysProps {
   readonly path: string;

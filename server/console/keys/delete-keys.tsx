@@ -1,12 +1,12 @@
-import { type Entry, numberOf } from "../api/messages.js";
-import { call } from "../api/request.js";
-import { Confirm } from "../parts/dialog.js";
-import { announce } from "../parts/notice.js";
-import { bytes, count, counted } from "../parts/quantity.js";
-import { useLoaded } from "../parts/use-loaded.js";
-import { visibleName } from "../parts/visible-name.js";
-import { NoteField, noteIn } from "./note-field.js";
-import { publish } from "./save.js";
+import { type Entry, numberOf } from "../api/messages.ts";
+import { call } from "../api/request.ts";
+import { Confirm } from "../parts/dialog.tsx";
+import { announce } from "../parts/notice.tsx";
+import { bytes, count, counted } from "../parts/quantity.ts";
+import { useLoaded } from "../parts/use-loaded.ts";
+import { visibleName } from "../parts/visible-name.ts";
+import { NoteField, noteIn } from "./note-field.tsx";
+import { publish } from "./save.ts";
 
 /** Maximum number of keys listed in the preview. */
 const NAMED = 12;

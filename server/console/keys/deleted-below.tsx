@@ -1,6 +1,6 @@
-import type { Deletion, FoundDeletions } from "@quorate/common/deletions";
-import { count, counted, moment } from "../parts/quantity.js";
-import type { Restoration } from "./import-plan.js";
+import type { Deletion, FoundDeletions } from "#common/deletions";
+import { count, counted, moment } from "../parts/quantity.ts";
+import type { Restoration } from "./import-plan.ts";
 
 interface DeletedBelowProps extends Partial<FoundDeletions> {
   readonly path: string;

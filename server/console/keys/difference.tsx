@@ -1,7 +1,7 @@
 import { useMemo } from "preact/hooks";
-import { LongText } from "../parts/long-text.js";
-import { counted } from "../parts/quantity.js";
-import { type Line, linesBetween } from "./changes.js";
+import { LongText } from "../parts/long-text.tsx";
+import { counted } from "../parts/quantity.ts";
+import { type Line, linesBetween } from "./changes.ts";
 
 /** The number of context lines around a change. */
 const AROUND = 3;

@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
 import { expect, it } from "vitest";
-import { isChanged, newDraft, rebase, savedText, textIn } from "./draft.js";
-import { fieldOf } from "./value.js";
+import { isChanged, newDraft, rebase, savedText, textIn } from "./draft.ts";
+import { fieldOf } from "./value.ts";
 
 const entryOf = (text) => ({ path: "/k", value: fieldOf(text) });
 

@@ -1,10 +1,10 @@
 // An edit has one base, one draft and, after a conflict, one current value. A save succeeds only while the
 // key is as the base has it, and the base changes only together with a merge. So no save drops a change
 // that the user was not shown.
-import type { Entry } from "../api/messages.js";
-import { type LineEnding, lineEndingOf, withLineEndings, withLineFeeds } from "./line-endings.js";
-import { merge } from "./merge.js";
-import { bytesOf, type Language, languageOf, textOf } from "./value.js";
+import type { Entry } from "../api/messages.ts";
+import { type LineEnding, lineEndingOf, withLineEndings, withLineFeeds } from "./line-endings.ts";
+import { merge } from "./merge.ts";
+import { bytesOf, type Language, languageOf, textOf } from "./value.ts";
 
 /** An unsaved edit. */
 export interface Draft {

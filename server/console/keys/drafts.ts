@@ -1,5 +1,5 @@
 import { useEffect, useState } from "preact/hooks";
-import type { Draft } from "./draft.js";
+import type { Draft } from "./draft.ts";
 
 const drafts = new Map<string, Draft>();
 const listeners = new Set<() => void>();

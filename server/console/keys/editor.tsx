@@ -1,16 +1,16 @@
 import { useEffect, useMemo, useState } from "preact/hooks";
-import type { Entry } from "../api/messages.js";
-import { Confirm } from "../parts/dialog.js";
-import { announce } from "../parts/notice.js";
-import { visibleName } from "../parts/visible-name.js";
-import { Conflict } from "./conflict.js";
-import { Difference } from "./difference.js";
-import { type Draft, isChanged, newDraft, rebase, savedText, textIn } from "./draft.js";
-import { draftOf, keepDraft } from "./drafts.js";
-import { NoteField, noteIn } from "./note-field.js";
-import { recreate, save } from "./save.js";
-import { fieldOf } from "./value.js";
-import { ValueForm } from "./value-form.js";
+import type { Entry } from "../api/messages.ts";
+import { Confirm } from "../parts/dialog.tsx";
+import { announce } from "../parts/notice.tsx";
+import { visibleName } from "../parts/visible-name.ts";
+import { Conflict } from "./conflict.tsx";
+import { Difference } from "./difference.tsx";
+import { type Draft, isChanged, newDraft, rebase, savedText, textIn } from "./draft.ts";
+import { draftOf, keepDraft } from "./drafts.ts";
+import { NoteField, noteIn } from "./note-field.tsx";
+import { recreate, save } from "./save.ts";
+import { fieldOf } from "./value.ts";
+import { ValueForm } from "./value-form.tsx";
 
 interface EditorProps {
   /** The key's entry at the time editing began. */

@@ -1,12 +1,12 @@
-import { withEndMarks } from "@quorate/common/backup/export-ends";
-import { wholeStore } from "@quorate/common/pathless-keys";
 import { useState } from "preact/hooks";
-import type { Entry, Status } from "../api/messages.js";
-import { call, messageOf } from "../api/request.js";
-import { Advice } from "../parts/advice.js";
-import { announce } from "../parts/notice.js";
-import { counted } from "../parts/quantity.js";
-import { lineOf } from "./exported-key.js";
+import { withEndMarks } from "#common/backup/export-ends";
+import { wholeStore } from "#common/pathless-keys";
+import type { Entry, Status } from "../api/messages.ts";
+import { call, messageOf } from "../api/request.ts";
+import { Advice } from "../parts/advice.tsx";
+import { announce } from "../parts/notice.tsx";
+import { counted } from "../parts/quantity.ts";
+import { lineOf } from "./exported-key.ts";
 
 /** The number of keys per request, and the maximum size of an export in characters. */
 const PAGE_KEYS = 250;

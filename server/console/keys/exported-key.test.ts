@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { exportedKeys, lineOf } from "./exported-key.js";
-import { bytesOf, fieldOf } from "./value.js";
+import { exportedKeys, lineOf } from "./exported-key.ts";
+import { bytesOf, fieldOf } from "./value.ts";
 
 it("round-trips arbitrary values through an export", () => {
   const entries = [

@@ -4,10 +4,10 @@ import {
   exportValue,
   parseExportRecord,
   recordInExport,
-} from "@quorate/common/backup/exported-key";
-import { parseObject } from "@quorate/common/json";
-import { type Entry, numberOf, timeOf } from "../api/messages.js";
-import { bytesOf } from "./value.js";
+} from "#common/backup/exported-key";
+import { parseObject } from "#common/json";
+import { type Entry, numberOf, timeOf } from "../api/messages.ts";
+import { bytesOf } from "./value.ts";
 
 /** An entry's lease, in the form that an export has. */
 export function leaseOf({ leaseId }: Pick<Entry, "leaseId">): number | `${bigint}` {

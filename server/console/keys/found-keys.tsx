@@ -1,10 +1,10 @@
 import { useState } from "preact/hooks";
-import { Alert } from "../parts/alert.js";
-import { KeyLink } from "../parts/key-link.js";
-import { count, counted } from "../parts/quantity.js";
-import { type Matches, type Query, searchKeys } from "./key-search.js";
-import { useLatestWork } from "./use-latest-work.js";
-import { useLiveScan } from "./use-live.js";
+import { Alert } from "../parts/alert.tsx";
+import { KeyLink } from "../parts/key-link.tsx";
+import { count, counted } from "../parts/quantity.ts";
+import { type Matches, type Query, searchKeys } from "./key-search.ts";
+import { useLatestWork } from "./use-latest-work.ts";
+import { useLiveScan } from "./use-live.ts";
 
 /** Shows the results of a search as they arrive, and keeps them current. */
 export function FoundKeys(query: Omit<Query, "round">) {

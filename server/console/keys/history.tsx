@@ -1,19 +1,19 @@
 import { useState } from "preact/hooks";
-import { type Entry, type KeyEvent, numberOf, timeOf } from "../api/messages.js";
-import { call } from "../api/request.js";
-import { keyAddress } from "../frame/route.js";
-import { Alert } from "../parts/alert.js";
-import { Confirm } from "../parts/dialog.js";
-import { announce } from "../parts/notice.js";
-import { Pager, usePages } from "../parts/pager.js";
-import { count, moment } from "../parts/quantity.js";
-import { visibleName } from "../parts/visible-name.js";
-import { Waiting } from "../parts/waiting.js";
-import { restoreVersion } from "./save.js";
-import { useAuthors } from "./use-authors.js";
-import { useLive } from "./use-live.js";
-import { ValueDifference } from "./value-difference.js";
-import { versionsUpTo } from "./versions.js";
+import { type Entry, type KeyEvent, numberOf, timeOf } from "../api/messages.ts";
+import { call } from "../api/request.ts";
+import { keyAddress } from "../frame/route.ts";
+import { Alert } from "../parts/alert.tsx";
+import { Confirm } from "../parts/dialog.tsx";
+import { announce } from "../parts/notice.tsx";
+import { Pager, usePages } from "../parts/pager.tsx";
+import { count, moment } from "../parts/quantity.ts";
+import { visibleName } from "../parts/visible-name.ts";
+import { Waiting } from "../parts/waiting.tsx";
+import { restoreVersion } from "./save.ts";
+import { useAuthors } from "./use-authors.ts";
+import { useLive } from "./use-live.ts";
+import { ValueDifference } from "./value-difference.tsx";
+import { versionsUpTo } from "./versions.ts";
 
 interface HistoryProps {
   readonly path: string;

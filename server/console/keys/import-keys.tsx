@@ -1,14 +1,14 @@
-import { endsLease } from "@quorate/common/backup/copy-plan";
-import type { ExportedKey } from "@quorate/common/backup/exported-key";
 import { useEffect, useMemo, useState } from "preact/hooks";
-import { isTransient, messageOf } from "../api/request.js";
-import { keyAddress } from "../frame/route.js";
-import { Advice } from "../parts/advice.js";
-import { Confirm } from "../parts/dialog.js";
-import { announce } from "../parts/notice.js";
-import { count, counted } from "../parts/quantity.js";
-import { exported } from "./export-keys.js";
-import { exportedKeys } from "./exported-key.js";
+import { endsLease } from "#common/backup/copy-plan";
+import type { ExportedKey } from "#common/backup/exported-key";
+import { isTransient, messageOf } from "../api/request.ts";
+import { keyAddress } from "../frame/route.ts";
+import { Advice } from "../parts/advice.tsx";
+import { Confirm } from "../parts/dialog.tsx";
+import { announce } from "../parts/notice.tsx";
+import { count, counted } from "../parts/quantity.ts";
+import { exported } from "./export-keys.tsx";
+import { exportedKeys } from "./exported-key.ts";
 import {
   type OnProgress,
   type Plan,
@@ -16,10 +16,10 @@ import {
   type Restoration,
   withKeptLeases,
   write,
-} from "./import-plan.js";
-import { ImportPreview, named } from "./import-preview.js";
-import { useLatestWork } from "./use-latest-work.js";
-import { versionNumbering } from "./version-paths.js";
+} from "./import-plan.ts";
+import { ImportPreview, named } from "./import-preview.tsx";
+import { useLatestWork } from "./use-latest-work.ts";
+import { versionNumbering } from "./version-paths.ts";
 
 /** The maximum file size in bytes. */
 const FILE_BYTES_MAX = 67_108_864;

@@ -6,17 +6,17 @@ import {
   planKey,
   reasonToLeave,
   type Write,
-} from "@quorate/common/backup/copy-plan";
-import type { ExportedKey } from "@quorate/common/backup/exported-key";
-import { type ClassifiedKey, classifyKeys } from "@quorate/common/backup/saved-state";
-import { configDirectories } from "@quorate/common/recipes/configurations";
-import { eachLimited } from "@quorate/common/recipes/each-limited";
-import type { Entry, Status } from "../api/messages.js";
-import { call } from "../api/request.js";
-import { has, leaseStatus, putFields } from "./copies.js";
-import { decoded } from "./exported-key.js";
-import { configurationsOf, publish } from "./save.js";
-import { fieldOfBytes } from "./value.js";
+} from "#common/backup/copy-plan";
+import type { ExportedKey } from "#common/backup/exported-key";
+import { type ClassifiedKey, classifyKeys } from "#common/backup/saved-state";
+import { configDirectories } from "#common/recipes/configurations";
+import { eachLimited } from "#common/recipes/each-limited";
+import type { Entry, Status } from "../api/messages.ts";
+import { call } from "../api/request.ts";
+import { has, leaseStatus, putFields } from "./copies.ts";
+import { decoded } from "./exported-key.ts";
+import { configurationsOf, publish } from "./save.ts";
+import { fieldOfBytes } from "./value.ts";
 
 /** The limits of one transaction: keys (each needs a compare and a write), and bytes of paths and values. */
 const BATCH_KEYS = 60;

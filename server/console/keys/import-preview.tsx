@@ -1,7 +1,7 @@
-import { shellWord } from "@quorate/common/shell-word";
-import { count, counted } from "../parts/quantity.js";
-import { visibleName } from "../parts/visible-name.js";
-import type { Plan, Restoration } from "./import-plan.js";
+import { shellWord } from "#common/shell-word";
+import { count, counted } from "../parts/quantity.ts";
+import { visibleName } from "../parts/visible-name.ts";
+import type { Plan, Restoration } from "./import-plan.ts";
 
 /** The number of keys that a list names. */
 const NAMED = 12;

@@ -1,5 +1,5 @@
-import type { FoundDeletions } from "@quorate/common/deletions";
 import { useMemo, useState } from "preact/hooks";
+import type { FoundDeletions } from "#common/deletions";
 import {
   type ChildrenResponse,
   type Entry,
@@ -7,32 +7,32 @@ import {
   numberOf,
   type Rights,
   timeOf,
-} from "../api/messages.js";
-import { call } from "../api/request.js";
-import { Alert } from "../parts/alert.js";
-import { Choice } from "../parts/choice.js";
-import { CopyButton } from "../parts/copy-button.js";
-import { Icon } from "../parts/icon.js";
-import { KeyLink } from "../parts/key-link.js";
-import { bytes, count, moment } from "../parts/quantity.js";
-import { useFocusAfter } from "../parts/use-focus.js";
-import { visibleName } from "../parts/visible-name.js";
-import { CopyKeys } from "./copy-keys.js";
-import { DeleteKeys } from "./delete-keys.js";
-import { DeletedBelow } from "./deleted-below.js";
-import { draftOf } from "./drafts.js";
-import { Editor } from "./editor.js";
-import { ExportKeys } from "./export-keys.js";
-import { History } from "./history.js";
-import { ImportKeys } from "./import-keys.js";
-import type { Restoration } from "./import-plan.js";
-import { BELOW_MAX, KeysBelow } from "./keys-below.js";
-import { Sizes } from "./sizes.js";
-import { SubtreeChanges } from "./subtree-changes.js";
-import { RemainingTtl, SetTtl } from "./ttl.js";
-import { useLive, useLiveScan } from "./use-live.js";
-import { bytesOf, textOf } from "./value.js";
-import { ValueView } from "./value-view.js";
+} from "../api/messages.ts";
+import { call } from "../api/request.ts";
+import { Alert } from "../parts/alert.tsx";
+import { Choice } from "../parts/choice.tsx";
+import { CopyButton } from "../parts/copy-button.tsx";
+import { Icon } from "../parts/icon.tsx";
+import { KeyLink } from "../parts/key-link.tsx";
+import { bytes, count, moment } from "../parts/quantity.ts";
+import { useFocusAfter } from "../parts/use-focus.ts";
+import { visibleName } from "../parts/visible-name.ts";
+import { CopyKeys } from "./copy-keys.tsx";
+import { DeleteKeys } from "./delete-keys.tsx";
+import { DeletedBelow } from "./deleted-below.tsx";
+import { draftOf } from "./drafts.ts";
+import { Editor } from "./editor.tsx";
+import { ExportKeys } from "./export-keys.tsx";
+import { History } from "./history.tsx";
+import { ImportKeys } from "./import-keys.tsx";
+import type { Restoration } from "./import-plan.ts";
+import { BELOW_MAX, KeysBelow } from "./keys-below.tsx";
+import { Sizes } from "./sizes.tsx";
+import { SubtreeChanges } from "./subtree-changes.tsx";
+import { RemainingTtl, SetTtl } from "./ttl.tsx";
+import { useLive, useLiveScan } from "./use-live.ts";
+import { bytesOf, textOf } from "./value.ts";
+import { ValueView } from "./value-view.tsx";
 
 /** The tabs of the key panel. */
 export type KeyTab = "value" | "history" | "changes" | "sizes";

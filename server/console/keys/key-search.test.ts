@@ -1,5 +1,5 @@
 import { afterEach, expect, it, vi } from "vitest";
-import { searchKeys } from "./key-search.js";
+import { searchKeys } from "./key-search.ts";
 
 afterEach(() => vi.unstubAllGlobals());
 

@@ -1,4 +1,4 @@
-import { call } from "../api/request.js";
+import { call } from "../api/request.ts";
 
 /** The numbers of matches and of searched keys at which the first round of a search stops. */
 const FOUND_AT_ONCE = 200;

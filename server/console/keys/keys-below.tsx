@@ -1,6 +1,6 @@
-import type { ChildrenResponse } from "../api/messages.js";
-import { KeyLink } from "../parts/key-link.js";
-import { labelOf } from "./tree.js";
+import type { ChildrenResponse } from "../api/messages.ts";
+import { KeyLink } from "../parts/key-link.tsx";
+import { labelOf } from "./tree.ts";
 
 /** The maximum number of children listed in a directory's panel. The tree shows all of them. */
 export const BELOW_MAX = 100;

@@ -1,5 +1,5 @@
-import { Select } from "../parts/select.js";
-import { type LineEnding, lineEndingOf } from "./line-endings.js";
+import { Select } from "../parts/select.tsx";
+import { type LineEnding, lineEndingOf } from "./line-endings.ts";
 
 const endings: readonly (readonly [LineEnding, string])[] = [
   ["lf", "LF"],

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { lineEndingOf, withLineEndings } from "./line-endings.js";
+import { lineEndingOf, withLineEndings } from "./line-endings.ts";
 
 it.each([
   ["a\r\nb\r\n", "a\nc\nd\n", "a\r\nc\r\nd\r\n"],

@@ -1,4 +1,4 @@
-import { commonEnds } from "./changes.js";
+import { commonEnds } from "./changes.ts";
 
 /** The number of removed lines, before and after its position, among which an edited line's origin is sought. */
 const NEARBY_LINES = 20;

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { bytesOfMib, mibText } from "./mebibytes.js";
+import { bytesOfMib, mibText } from "./mebibytes.ts";
 
 it.each(["0", "0.001", "1.5", "2048"])("a quota of %s MiB is shown as it was entered", (text) =>
   expect(mibText(bytesOfMib(Number(text)))).toBe(text),

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { firstConflictIn, isMarked, markerWarning, merge } from "./merge.js";
+import { firstConflictIn, isMarked, markerWarning, merge } from "./merge.ts";
 
 /** Merges texts that have one character per line. */
 function merged(mine, base, theirs) {

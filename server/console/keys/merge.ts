@@ -1,4 +1,4 @@
-import { type Hunk, hunksBetween } from "./changes.js";
+import { type Hunk, hunksBetween } from "./changes.ts";
 
 const marks = { mine: "<<<<<<< yours", between: "=======", theirs: ">>>>>>> theirs" } as const;
 

@@ -1,7 +1,7 @@
-import { isInside } from "@quorate/common/key-paths";
-import type { Rights } from "../api/messages.js";
-import { call } from "../api/request.js";
-import type { Quota } from "./set-quota.js";
+import { isInside } from "#common/key-paths";
+import type { Rights } from "../api/messages.ts";
+import { call } from "../api/request.ts";
+import type { Quota } from "./set-quota.tsx";
 
 /** The quotas at and below a path. */
 export async function quotasAt(path: string): Promise<Quota[]> {

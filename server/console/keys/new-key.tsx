@@ -1,14 +1,14 @@
 import { useState } from "preact/hooks";
-import { addressOf } from "../frame/route.js";
-import { Confirm } from "../parts/dialog.js";
-import { announce } from "../parts/notice.js";
-import { TextField } from "../parts/text-field.js";
-import { visibleName } from "../parts/visible-name.js";
-import { LineEndingField } from "./line-ending-field.js";
-import { type LineEnding, lineEndingOf, withLineEndings } from "./line-endings.js";
-import { save } from "./save.js";
-import { useSyntaxCheck } from "./use-syntax-check.js";
-import { fieldOf, languageOf } from "./value.js";
+import { addressOf } from "../frame/route.ts";
+import { Confirm } from "../parts/dialog.tsx";
+import { announce } from "../parts/notice.tsx";
+import { TextField } from "../parts/text-field.tsx";
+import { visibleName } from "../parts/visible-name.ts";
+import { LineEndingField } from "./line-ending-field.tsx";
+import { type LineEnding, lineEndingOf, withLineEndings } from "./line-endings.ts";
+import { save } from "./save.ts";
+import { useSyntaxCheck } from "./use-syntax-check.ts";
+import { fieldOf, languageOf } from "./value.ts";
 
 interface NewKeyProps {
   /** The currently selected directory. */

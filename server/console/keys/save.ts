@@ -1,9 +1,9 @@
-import { hasLifetime, type Lifetime, lifetimeOfCopy, rollbackRules } from "@quorate/common/backup/copy-plan";
-import type { Entry } from "../api/messages.js";
-import { call } from "../api/request.js";
-import { localTarget, putFields } from "./copies.js";
-import { decoded, leaseOf } from "./exported-key.js";
-import { bytesOf, textOf } from "./value.js";
+import { hasLifetime, type Lifetime, lifetimeOfCopy, rollbackRules } from "#common/backup/copy-plan";
+import type { Entry } from "../api/messages.ts";
+import { call } from "../api/request.ts";
+import { localTarget, putFields } from "./copies.ts";
+import { decoded, leaseOf } from "./exported-key.ts";
+import { bytesOf, textOf } from "./value.ts";
 
 /** The response to a transaction that reads a key. */
 export interface TxnResponse {

@@ -1,9 +1,9 @@
-import { numberOf } from "../api/messages.js";
-import { call } from "../api/request.js";
-import { Confirm } from "../parts/dialog.js";
-import { announce } from "../parts/notice.js";
-import { visibleName } from "../parts/visible-name.js";
-import { bytesOfMib, mibText } from "./mebibytes.js";
+import { numberOf } from "../api/messages.ts";
+import { call } from "../api/request.ts";
+import { Confirm } from "../parts/dialog.tsx";
+import { announce } from "../parts/notice.tsx";
+import { visibleName } from "../parts/visible-name.ts";
+import { bytesOfMib, mibText } from "./mebibytes.ts";
 
 /** A subtree's quota and its current usage. */
 export interface Quota {

@@ -1,16 +1,16 @@
 import { useState } from "preact/hooks";
-import { numberOf, type Rights } from "../api/messages.js";
-import { call } from "../api/request.js";
-import { addressOf } from "../frame/route.js";
-import { Alert } from "../parts/alert.js";
-import { KeyLink } from "../parts/key-link.js";
-import { bytes, count, counted } from "../parts/quantity.js";
-import { Table } from "../parts/table.js";
-import { visibleName } from "../parts/visible-name.js";
-import { type Quota, SetQuota } from "./set-quota.js";
-import { labelOf } from "./tree.js";
-import { tilesOf } from "./treemap.js";
-import { useLive } from "./use-live.js";
+import { numberOf, type Rights } from "../api/messages.ts";
+import { call } from "../api/request.ts";
+import { addressOf } from "../frame/route.ts";
+import { Alert } from "../parts/alert.tsx";
+import { KeyLink } from "../parts/key-link.tsx";
+import { bytes, count, counted } from "../parts/quantity.ts";
+import { Table } from "../parts/table.tsx";
+import { visibleName } from "../parts/visible-name.ts";
+import { type Quota, SetQuota } from "./set-quota.tsx";
+import { labelOf } from "./tree.ts";
+import { tilesOf } from "./treemap.ts";
+import { useLive } from "./use-live.ts";
 
 interface Usage {
   readonly keys: number;

@@ -1,17 +1,17 @@
 import { useState } from "preact/hooks";
-import type { Entry } from "../api/messages.js";
-import { call } from "../api/request.js";
-import { keyAddress } from "../frame/route.js";
-import { Alert } from "../parts/alert.js";
-import { Pager, usePages } from "../parts/pager.js";
-import { count, counted, moment } from "../parts/quantity.js";
-import { useLoaded } from "../parts/use-loaded.js";
-import { visibleName } from "../parts/visible-name.js";
-import { Waiting } from "../parts/waiting.js";
-import { timeIn } from "./time-travel.js";
-import { useAuthors } from "./use-authors.js";
-import { useLiveScan } from "./use-live.js";
-import { ValueDifference } from "./value-difference.js";
+import type { Entry } from "../api/messages.ts";
+import { call } from "../api/request.ts";
+import { keyAddress } from "../frame/route.ts";
+import { Alert } from "../parts/alert.tsx";
+import { Pager, usePages } from "../parts/pager.tsx";
+import { count, counted, moment } from "../parts/quantity.ts";
+import { useLoaded } from "../parts/use-loaded.ts";
+import { visibleName } from "../parts/visible-name.ts";
+import { Waiting } from "../parts/waiting.tsx";
+import { timeIn } from "./time-travel.tsx";
+import { useAuthors } from "./use-authors.ts";
+import { useLiveScan } from "./use-live.ts";
+import { ValueDifference } from "./value-difference.tsx";
 
 interface ChangedKey {
   readonly path: string;

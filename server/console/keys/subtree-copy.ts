@@ -1,11 +1,11 @@
-import { type Lifetime, lifetimeOfCopy, transferRules } from "@quorate/common/backup/copy-plan";
-import { eachLimited } from "@quorate/common/recipes/each-limited";
-import type { Entry } from "../api/messages.js";
-import { call } from "../api/request.js";
-import { localTarget, putFields } from "./copies.js";
-import { decoded } from "./exported-key.js";
-import { configurationsOf, save } from "./save.js";
-import { versionNumbering } from "./version-paths.js";
+import { type Lifetime, lifetimeOfCopy, transferRules } from "#common/backup/copy-plan";
+import { eachLimited } from "#common/recipes/each-limited";
+import type { Entry } from "../api/messages.ts";
+import { call } from "../api/request.ts";
+import { localTarget, putFields } from "./copies.ts";
+import { decoded } from "./exported-key.ts";
+import { configurationsOf, save } from "./save.ts";
+import { versionNumbering } from "./version-paths.ts";
 
 /** Maximum number of keys per copy. A transaction allows 128 operations and 128 compares. */
 const KEYS_MAX = 120;

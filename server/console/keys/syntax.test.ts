@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { formatted, syntaxProblem } from "./syntax.js";
+import { formatted, syntaxProblem } from "./syntax.ts";
 
 it("formats without changing numbers or comments", () => {
   expect(formatted("json", '{"id":9007199254740993,"r":1.0}\n')).toBe(

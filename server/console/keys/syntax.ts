@@ -1,5 +1,5 @@
-import { indented, jsonToken, type Language } from "./value.js";
-import { formattedYaml, yamlError } from "./yaml.js";
+import { indented, jsonToken, type Language } from "./value.ts";
+import { formattedYaml, yamlError } from "./yaml.ts";
 
 /** Maximum length of YAML text to validate or format. Longer text would block the page for a second. */
 const YAML_CHARACTERS_MAX = 262_144;

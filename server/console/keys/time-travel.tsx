@@ -1,10 +1,10 @@
-import { parseTime, timeExamples } from "@quorate/common/point-in-time";
 import { useLayoutEffect, useState } from "preact/hooks";
-import { call, messageOf } from "../api/request.js";
-import { keyAddress } from "../frame/route.js";
-import { Alert } from "../parts/alert.js";
-import { count, moment } from "../parts/quantity.js";
-import { useTimes } from "../parts/use-times.js";
+import { parseTime, timeExamples } from "#common/point-in-time";
+import { call, messageOf } from "../api/request.ts";
+import { keyAddress } from "../frame/route.ts";
+import { Alert } from "../parts/alert.tsx";
+import { count, moment } from "../parts/quantity.ts";
+import { useTimes } from "../parts/use-times.ts";
 
 interface TimeTravelProps {
   /** The selected key; "" for none. */

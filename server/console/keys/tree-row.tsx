@@ -1,8 +1,8 @@
-import { wholeStore } from "@quorate/common/pathless-keys";
-import { keyAddress } from "../frame/route.js";
-import { Icon } from "../parts/icon.js";
-import { visibleName } from "../parts/visible-name.js";
-import { idOf, labelOf, type Row } from "./tree.js";
+import { wholeStore } from "#common/pathless-keys";
+import { keyAddress } from "../frame/route.ts";
+import { Icon } from "../parts/icon.tsx";
+import { visibleName } from "../parts/visible-name.ts";
+import { idOf, labelOf, type Row } from "./tree.ts";
 
 interface TreeRowProps {
   readonly row: Row;

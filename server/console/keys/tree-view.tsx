@@ -1,9 +1,9 @@
-import { wholeStore } from "@quorate/common/pathless-keys";
 import { useEffect, useState } from "preact/hooks";
-import { keyAddress } from "../frame/route.js";
-import { idOf, type Row, type Tree } from "./tree.js";
-import { elementOf, TreeRow } from "./tree-row.js";
-import { ROW_PX, useScrolledRows } from "./use-scrolled-rows.js";
+import { wholeStore } from "#common/pathless-keys";
+import { keyAddress } from "../frame/route.ts";
+import { idOf, type Row, type Tree } from "./tree.ts";
+import { elementOf, TreeRow } from "./tree-row.tsx";
+import { ROW_PX, useScrolledRows } from "./use-scrolled-rows.ts";
 
 interface TreeViewProps {
   readonly tree: Tree;

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import type { TreeNode } from "../api/messages.js";
-import { KEPT_NODES_MAX, type ListChildren, type Row, Tree } from "./tree.js";
+import type { TreeNode } from "../api/messages.ts";
+import { KEPT_NODES_MAX, type ListChildren, type Row, Tree } from "./tree.ts";
 
 /** A stub that lists these names as children of "/", and counts its requests. */
 function lister(names: () => readonly string[]) {

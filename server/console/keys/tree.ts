@@ -1,6 +1,6 @@
-import { directoryOf, isInside, nameOf } from "@quorate/common/key-paths";
-import { wholeStore } from "@quorate/common/pathless-keys";
-import type { ChildrenResponse, TreeNode } from "../api/messages.js";
+import { directoryOf, isInside, nameOf } from "#common/key-paths";
+import { wholeStore } from "#common/pathless-keys";
+import type { ChildrenResponse, TreeNode } from "../api/messages.ts";
 
 /** The number of nodes per page. */
 const PAGE_NODES = 200;

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { tilesOf } from "./treemap.js";
+import { tilesOf } from "./treemap.ts";
 
 it("sizes treemap tiles proportionally, and omits empty parts", () => {
   const parts = [

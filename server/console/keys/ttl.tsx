@@ -1,14 +1,14 @@
-import { KEY_TTL_MS_MAX } from "@quorate/common/key-ttl";
-import { parseDuration } from "@quorate/common/units";
 import { useState } from "preact/hooks";
-import { type Entry, type Lease, numberOf } from "../api/messages.js";
-import { ApiError, call } from "../api/request.js";
-import { Confirm } from "../parts/dialog.js";
-import { announce } from "../parts/notice.js";
-import { span } from "../parts/quantity.js";
-import { useLoaded } from "../parts/use-loaded.js";
-import { visibleName } from "../parts/visible-name.js";
-import type { TxnResponse } from "./save.js";
+import { KEY_TTL_MS_MAX } from "#common/key-ttl";
+import { parseDuration } from "#common/units";
+import { type Entry, type Lease, numberOf } from "../api/messages.ts";
+import { ApiError, call } from "../api/request.ts";
+import { Confirm } from "../parts/dialog.tsx";
+import { announce } from "../parts/notice.tsx";
+import { span } from "../parts/quantity.ts";
+import { useLoaded } from "../parts/use-loaded.ts";
+import { visibleName } from "../parts/visible-name.ts";
+import type { TxnResponse } from "./save.ts";
 
 /** Milliseconds between reads of the remaining time. */
 const POLL_MS = 2_000;

@@ -1,7 +1,7 @@
 import { createContext } from "preact";
 import { useContext } from "preact/hooks";
-import { call } from "../api/request.js";
-import { useLiveScan } from "./use-live.js";
+import { call } from "../api/request.ts";
+import { useLiveScan } from "./use-live.ts";
 
 /** Whether the user may read the audit log. */
 export const MayAudit = createContext(false);

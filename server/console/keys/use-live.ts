@@ -1,6 +1,6 @@
 import { createContext } from "preact";
 import { useContext, useEffect, useRef, useState } from "preact/hooks";
-import { type Loaded, pauseAfter, useLoaded } from "../parts/use-loaded.js";
+import { type Loaded, pauseAfter, useLoaded } from "../parts/use-loaded.ts";
 
 /** The share of the time that the repetitions of a scan take in the long run. */
 const SCAN_SHARE = 0.02;

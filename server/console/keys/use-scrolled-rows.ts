@@ -1,5 +1,5 @@
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
-import { idOf, type Tree } from "./tree.js";
+import { idOf, type Tree } from "./tree.ts";
 
 /**
  * The row height in pixels, which must match the style sheet, and the number of extra rows rendered above and

@@ -1,6 +1,6 @@
-import type { Entry } from "../api/messages.js";
-import { Difference } from "./difference.js";
-import { bytesOf, shownAs, textOf } from "./value.js";
+import type { Entry } from "../api/messages.ts";
+import { Difference } from "./difference.tsx";
+import { bytesOf, shownAs, textOf } from "./value.ts";
 
 interface ValueDifferenceProps {
   /** Undefined if the key did not exist. */

@@ -1,11 +1,11 @@
 import { useEffect, useRef, useState } from "preact/hooks";
-import { messageOf } from "../api/request.js";
-import { Select } from "../parts/select.js";
-import type { CodeEditor } from "./code-editor.js";
-import type { Draft } from "./draft.js";
-import { LineEndingField } from "./line-ending-field.js";
-import { firstConflictIn, isMarked, markerWarning } from "./merge.js";
-import type { Language } from "./value.js";
+import { messageOf } from "../api/request.ts";
+import { Select } from "../parts/select.tsx";
+import type { CodeEditor } from "./code-editor.ts";
+import type { Draft } from "./draft.ts";
+import { LineEndingField } from "./line-ending-field.tsx";
+import { firstConflictIn, isMarked, markerWarning } from "./merge.ts";
+import type { Language } from "./value.ts";
 
 const languages: readonly (readonly [Language, string])[] = [
   ["json", "JSON"],
@@ -37,7 +37,7 @@ export function ValueForm(props: ValueFormProps) {
   const host = useRef<HTMLDivElement>(null);
   useEffect(() => {
     let created: CodeEditor | undefined;
-    import("./code-editor.js").then(
+    import("./code-editor.ts").then(
       ({ CodeEditor }) => {
         if (host.current === null) return;
         created = new CodeEditor(host.current, {

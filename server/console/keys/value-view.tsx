@@ -1,8 +1,8 @@
 import { useMemo, useState } from "preact/hooks";
-import { Choice } from "../parts/choice.js";
-import { LongText } from "../parts/long-text.js";
-import { useLoaded } from "../parts/use-loaded.js";
-import { type Form, formsOf, jsonOf, shownAs, textOf } from "./value.js";
+import { Choice } from "../parts/choice.tsx";
+import { LongText } from "../parts/long-text.tsx";
+import { useLoaded } from "../parts/use-loaded.ts";
+import { type Form, formsOf, jsonOf, shownAs, textOf } from "./value.ts";
 
 const titles = { json: "JSON", yaml: "YAML", text: "Text", hex: "Hex" } as const;
 
@@ -36,7 +36,7 @@ export function ValueView({ content }: { readonly content: Uint8Array<ArrayBuffe
 /** Shows JSON as YAML or vice versa. The converter is loaded on demand. */
 function Converted({ text, to }: { readonly text: string; readonly to: "json" | "yaml" }) {
   const { value, problem } = useLoaded(async () => {
-    const { jsonOfYaml, yamlOfJson } = await import("./yaml.js");
+    const { jsonOfYaml, yamlOfJson } = await import("./yaml.ts");
     return to === "yaml" ? yamlOfJson(jsonOf(text) ?? text) : jsonOfYaml(text);
   }, [text, to]);
   if (problem !== undefined) return <p class="problem">{problem}</p>;

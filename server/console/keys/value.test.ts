@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { bytesOf, fieldOf, formsOf, jsonOf, shownAs, textOf } from "./value.js";
+import { bytesOf, fieldOf, formsOf, jsonOf, shownAs, textOf } from "./value.ts";
 
 it("indents JSON in the standard style", () => {
   const value = { a: [1, { b: 'x: "{,}" \\' }, [], {}], "": null, c: "ä\n", d: [[true]] };

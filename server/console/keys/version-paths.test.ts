@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { versionNumbering } from "./version-paths.js";
+import { versionNumbering } from "./version-paths.ts";
 
 it("renames only the keys of published configuration versions, and never gives two entries the same path", () => {
   const paths = ["/a/.versions/7", "/a/.versions/after-0", "/a/.versions/after-3", "/a/b/after-3", "etcd:x"];

@@ -1,5 +1,5 @@
-import { ConfigPaths } from "@quorate/common/recipes/configurations";
-import { type Entry, numberOf } from "../api/messages.js";
+import { ConfigPaths } from "#common/recipes/configurations";
+import { type Entry, numberOf } from "../api/messages.ts";
 
 /**
  * Returns a function that maps each entry to the path to rewrite it at. Entries must be passed in key order.

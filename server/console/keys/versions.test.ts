@@ -1,5 +1,5 @@
 import { afterEach, expect, it, vi } from "vitest";
-import { versionsUpTo } from "./versions.js";
+import { versionsUpTo } from "./versions.ts";
 
 afterEach(() => vi.unstubAllGlobals());
 

@@ -1,5 +1,5 @@
-import { type Entry, type KeyEvent, numberOf, type Status } from "../api/messages.js";
-import { call } from "../api/request.js";
+import { type Entry, type KeyEvent, numberOf, type Status } from "../api/messages.ts";
+import { call } from "../api/request.ts";
 
 /** The target and the maximum number of versions to load. */
 const WANTED = 20;

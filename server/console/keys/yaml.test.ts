@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { jsonOfYaml, yamlOfJson } from "./yaml.js";
+import { jsonOfYaml, yamlOfJson } from "./yaml.ts";
 
 it("converts JSON to equivalent YAML", () => {
   const value = {

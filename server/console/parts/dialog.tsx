@@ -1,10 +1,10 @@
 import { type ComponentChildren, createContext } from "preact";
 import { useContext, useLayoutEffect, useRef, useState } from "preact/hooks";
-import { messageOf } from "../api/request.js";
-import { Alert } from "./alert.js";
-import { Icon } from "./icon.js";
-import { announce } from "./notice.js";
-import { useFocusAfter } from "./use-focus.js";
+import { messageOf } from "../api/request.ts";
+import { Alert } from "./alert.tsx";
+import { Icon } from "./icon.tsx";
+import { announce } from "./notice.tsx";
+import { useFocusAfter } from "./use-focus.ts";
 
 /** Whether the sign-in form has replaced the page. An open dialog would block the form, though unseen. */
 export const PageHidden = createContext(false);

@@ -1,5 +1,5 @@
 import { useLayoutEffect, useState } from "preact/hooks";
-import { Icon } from "./icon.js";
+import { Icon } from "./icon.tsx";
 
 /** Milliseconds for which a result is shown. It says what has happened, which may soon be untrue. */
 const SHOWN_MS = 15_000;

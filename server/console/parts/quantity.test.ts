@@ -1,6 +1,6 @@
-import { parseTime } from "@quorate/common/point-in-time";
 import { expect, it } from "vitest";
-import { moment } from "./quantity.js";
+import { parseTime } from "#common/point-in-time";
+import { moment } from "./quantity.ts";
 
 it("the time fields accept a time as the console prints it", () => {
   for (const ms of [Date.UTC(2030, 0, 31, 13, 4, 5), Date.UTC(2030, 6, 1)])

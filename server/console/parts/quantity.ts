@@ -1,4 +1,4 @@
-export { bytes, span } from "@quorate/common/format";
+export { bytes, span } from "#common/format";
 
 /** Formats a number with thousands separators: 1,234,567. */
 export function count(value: number): string {

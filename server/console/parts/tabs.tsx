@@ -1,5 +1,5 @@
 import { useLayoutEffect, useRef } from "preact/hooks";
-import { addressOf, type Page } from "../frame/route.js";
+import { addressOf, type Page } from "../frame/route.ts";
 
 interface TabsProps {
   readonly page: Page;

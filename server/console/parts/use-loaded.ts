@@ -1,5 +1,5 @@
 import { useCallback, useEffect, useRef, useState } from "preact/hooks";
-import { isDenied, isTransient, messageOf } from "../api/request.js";
+import { isDenied, isTransient, messageOf } from "../api/request.ts";
 
 /** The delay before retrying after a transient error, in milliseconds. */
 const RETRY_MS = 3_000;

@@ -1,5 +1,5 @@
-import { call } from "../api/request.js";
-import { useLoaded } from "./use-loaded.js";
+import { call } from "../api/request.ts";
+import { useLoaded } from "./use-loaded.ts";
 
 /**
  * Returns the Unix time of a revision in milliseconds, or undefined if it has none or was compacted.

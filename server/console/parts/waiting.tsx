@@ -1,5 +1,5 @@
-import { Alert } from "./alert.js";
-import type { Loaded } from "./use-loaded.js";
+import { Alert } from "./alert.tsx";
+import type { Loaded } from "./use-loaded.ts";
 
 /** A placeholder for data that is loading or failed to load. */
 export function Waiting({

@@ -1,9 +1,9 @@
 import { useState } from "preact/hooks";
-import { call, messageOf } from "../api/request.js";
-import { Advice } from "../parts/advice.js";
-import { moment } from "../parts/quantity.js";
-import { Table } from "../parts/table.js";
-import { useLoaded } from "../parts/use-loaded.js";
+import { call, messageOf } from "../api/request.ts";
+import { Advice } from "../parts/advice.tsx";
+import { moment } from "../parts/quantity.ts";
+import { Table } from "../parts/table.tsx";
+import { useLoaded } from "../parts/use-loaded.ts";
 
 interface AuditRecord {
   readonly time: string;

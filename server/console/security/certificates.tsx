@@ -1,9 +1,9 @@
-import { numberOf, type Survey } from "../api/messages.js";
-import { call } from "../api/request.js";
-import { moment, span } from "../parts/quantity.js";
-import { Table } from "../parts/table.js";
-import { useLoaded } from "../parts/use-loaded.js";
-import { Waiting } from "../parts/waiting.js";
+import { numberOf, type Survey } from "../api/messages.ts";
+import { call } from "../api/request.ts";
+import { moment, span } from "../parts/quantity.ts";
+import { Table } from "../parts/table.tsx";
+import { useLoaded } from "../parts/use-loaded.ts";
+import { Waiting } from "../parts/waiting.tsx";
 
 const DAY_MS = 86_400_000;
 /** How long before its expiry a certificate should be renewed, in milliseconds. */

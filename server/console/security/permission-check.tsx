@@ -1,7 +1,7 @@
 import { useState } from "preact/hooks";
-import { call, messageOf } from "../api/request.js";
-import { Alert } from "../parts/alert.js";
-import { placeOf, type Rule, rights, textOfRule, wireRight } from "./rules.js";
+import { call, messageOf } from "../api/request.ts";
+import { Alert } from "../parts/alert.tsx";
+import { placeOf, type Rule, rights, textOfRule, wireRight } from "./rules.ts";
 
 interface Decision {
   readonly question: string;

@@ -1,12 +1,12 @@
-import { patternProblem } from "@quorate/common/rule-patterns";
 import { useState } from "preact/hooks";
-import { call } from "../api/request.js";
-import { ChangeButton } from "../parts/change-button.js";
-import { Confirm } from "../parts/dialog.js";
-import { TextField } from "../parts/text-field.js";
-import { useLoaded } from "../parts/use-loaded.js";
-import { changedMeanwhile, POLL_MS } from "./concurrent-changes.js";
-import { placeOf, type Rule, rights, textOfRange, textOfRule, wireRight } from "./rules.js";
+import { patternProblem } from "#common/rule-patterns";
+import { call } from "../api/request.ts";
+import { ChangeButton } from "../parts/change-button.tsx";
+import { Confirm } from "../parts/dialog.tsx";
+import { TextField } from "../parts/text-field.tsx";
+import { useLoaded } from "../parts/use-loaded.ts";
+import { changedMeanwhile, POLL_MS } from "./concurrent-changes.ts";
+import { placeOf, type Rule, rights, textOfRange, textOfRule, wireRight } from "./rules.ts";
 
 interface Role {
   readonly name: string;

@@ -6,7 +6,7 @@ export interface Rule {
   readonly recursive?: boolean;
 }
 
-export { rightNames as rights } from "@quorate/common/rule-text";
+export { rightNames as rights } from "#common/rule-text";
 
 /** Describes a rule, such as "read, watch on /app and below". */
 export function textOfRule({ deny = false, rights: about = [], path, recursive = false }: Rule): string {

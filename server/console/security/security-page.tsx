@@ -1,11 +1,11 @@
-import type { Me } from "../api/messages.js";
-import { Tabs } from "../parts/tabs.js";
-import { AuditLog } from "./audit-log.js";
-import { Certificates } from "./certificates.js";
-import { PermissionCheck } from "./permission-check.js";
-import { Roles } from "./roles.js";
-import { Tokens } from "./tokens.js";
-import { Users } from "./users.js";
+import type { Me } from "../api/messages.ts";
+import { Tabs } from "../parts/tabs.tsx";
+import { AuditLog } from "./audit-log.tsx";
+import { Certificates } from "./certificates.tsx";
+import { PermissionCheck } from "./permission-check.tsx";
+import { Roles } from "./roles.tsx";
+import { Tokens } from "./tokens.tsx";
+import { Users } from "./users.tsx";
 
 const titles = {
   users: "Users",

@@ -1,12 +1,12 @@
 import { useState } from "preact/hooks";
-import { numberOf } from "../api/messages.js";
-import { call } from "../api/request.js";
-import { ChangeButton } from "../parts/change-button.js";
-import { CopyButton } from "../parts/copy-button.js";
-import { Confirm, Dialog } from "../parts/dialog.js";
-import { moment } from "../parts/quantity.js";
-import { useLoaded } from "../parts/use-loaded.js";
-import { POLL_MS } from "./concurrent-changes.js";
+import { numberOf } from "../api/messages.ts";
+import { call } from "../api/request.ts";
+import { ChangeButton } from "../parts/change-button.tsx";
+import { CopyButton } from "../parts/copy-button.tsx";
+import { Confirm, Dialog } from "../parts/dialog.tsx";
+import { moment } from "../parts/quantity.ts";
+import { useLoaded } from "../parts/use-loaded.ts";
+import { POLL_MS } from "./concurrent-changes.ts";
 
 const DAY_MS = 86_400_000;
 

@@ -1,10 +1,10 @@
 import { useState } from "preact/hooks";
-import { call } from "../api/request.js";
-import { ChangeButton } from "../parts/change-button.js";
-import { Confirm } from "../parts/dialog.js";
-import { TextField } from "../parts/text-field.js";
-import { useLoaded } from "../parts/use-loaded.js";
-import { changedMeanwhile, POLL_MS } from "./concurrent-changes.js";
+import { call } from "../api/request.ts";
+import { ChangeButton } from "../parts/change-button.tsx";
+import { Confirm } from "../parts/dialog.tsx";
+import { TextField } from "../parts/text-field.tsx";
+import { useLoaded } from "../parts/use-loaded.ts";
+import { changedMeanwhile, POLL_MS } from "./concurrent-changes.ts";
 
 interface User {
   readonly name: string;

@@ -1,4 +1,4 @@
-import { TXN_OPERATIONS_HIGHEST } from "../options/server-options.js";
+import { TXN_OPERATIONS_HIGHEST } from "../options/server-options.ts";
 
 const values = {
   /**

@@ -1,15 +1,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import {
-  BackupChecksum,
-  type BackupLease,
-  backupHeader,
-  generateHeaderLine,
-} from "@quorate/common/backup/archive";
-import { type ExportedValue, exportRecord, exportValue } from "@quorate/common/backup/exported-key";
-import type { Node } from "../node/node.js";
-import { firstKey } from "../operations/byte-keys.js";
-import { remainingTimes } from "../operations/leases/remaining-times.js";
-import { directoryPathOf, pathOf } from "../operations/path.js";
+import { BackupChecksum, type BackupLease, backupHeader, generateHeaderLine } from "#common/backup/archive";
+import { type ExportedValue, exportRecord, exportValue } from "#common/backup/exported-key";
+import type { Node } from "../node/node.ts";
+import { firstKey } from "../operations/byte-keys.ts";
+import { remainingTimes } from "../operations/leases/remaining-times.ts";
+import { directoryPathOf, pathOf } from "../operations/path.ts";
 import {
   authOnKey,
   authRange,
@@ -21,8 +16,8 @@ import {
   type StateMachine,
   savedLine,
   type Value,
-} from "../state-machine/index.js";
-import { backupBounds } from "./bounds.js";
+} from "../state-machine/index.ts";
+import { backupBounds } from "./bounds.ts";
 
 /** The inputs of a backup. */
 export interface ArchiveSource {

@@ -3,7 +3,7 @@ import { open } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { BackupFolder } from "./backup-folder.js";
+import { BackupFolder } from "./backup-folder.ts";
 
 it("a backup succeeds where directories cannot be synced, but not if the sync fails", async () => {
   const path = mkdtempSync(join(tmpdir(), "quorate-backup-folder-"));

@@ -1,8 +1,8 @@
 import { open, readdir, rename, rm, stat, statfs } from "node:fs/promises";
 import { join } from "node:path";
-import { makePrivateDirectory } from "@quorate/common/make-directory";
-import { isSyncUnsupported } from "@quorate/common/sync-path";
-import { blockBytesLater } from "../storage/block-bytes.js";
+import { makePrivateDirectory } from "#common/make-directory";
+import { isSyncUnsupported } from "#common/sync-path";
+import { blockBytesLater } from "../storage/block-bytes.ts";
 
 /** A backup in the folder. */
 export interface KeptBackup {

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { FillWatch } from "./fill-watch.js";
+import { FillWatch } from "./fill-watch.ts";
 
 /** The seconds at which a store counts as filled, if it has `keysAt(second)` keys. */
 function fillings(keysAt, historiesAt = (_) => [], backupSecond = -1) {

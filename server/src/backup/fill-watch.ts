@@ -1,4 +1,4 @@
-import { backupBounds } from "./bounds.js";
+import { backupBounds } from "./bounds.ts";
 
 /** What a {@link FillWatch} looks at. */
 interface Contents {

@@ -1,14 +1,14 @@
 import { existsSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { encodeSnapshotFile, snapshotBytes } from "@quorate/common/backup/snapshot-file";
-import type { Node } from "../node/node.js";
-import { RequestError } from "../operations/errors.js";
-import { StateReader } from "../operations/state-reader.js";
-import { COPY_FILES, TLS_FILE } from "../storage/data-directory.js";
-import { removeDatabase } from "../storage/database-files.js";
-import { CopyUnavailable, NotEnoughSpace } from "../storage/errors.js";
-import { readPieces } from "../storage/file-pieces.js";
-import { backupBounds } from "./bounds.js";
+import { encodeSnapshotFile, snapshotBytes } from "#common/backup/snapshot-file";
+import type { Node } from "../node/node.ts";
+import { RequestError } from "../operations/errors.ts";
+import { StateReader } from "../operations/state-reader.ts";
+import { COPY_FILES, TLS_FILE } from "../storage/data-directory.ts";
+import { removeDatabase } from "../storage/database-files.ts";
+import { CopyUnavailable, NotEnoughSpace } from "../storage/errors.ts";
+import { readPieces } from "../storage/file-pieces.ts";
+import { backupBounds } from "./bounds.ts";
 
 const INSTEAD = "use `quorate backup create`";
 

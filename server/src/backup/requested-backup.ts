@@ -1,6 +1,6 @@
-import type { Node } from "../node/node.js";
-import { StateReader } from "../operations/state-reader.js";
-import { generateArchive } from "./archive.js";
+import type { Node } from "../node/node.ts";
+import { StateReader } from "../operations/state-reader.ts";
+import { generateArchive } from "./archive.ts";
 
 /** A backup that a client is downloading. */
 export interface RequestedBackup {

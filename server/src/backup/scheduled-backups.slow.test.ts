@@ -4,10 +4,10 @@ import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { pino } from "pino";
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
-import { eventuallyPasses } from "../../../test/eventually.js";
-import { nextTurn } from "../node/next-turn.js";
-import { put, TestMachine } from "../state-machine/machine.test-support.js";
-import { ScheduledBackups, type ScheduledBackupsParts } from "./scheduled-backups.js";
+import { eventuallyPasses } from "../../../test/eventually.ts";
+import { nextTurn } from "../node/next-turn.ts";
+import { put, TestMachine } from "../state-machine/machine.test-support.ts";
+import { ScheduledBackups, type ScheduledBackupsParts } from "./scheduled-backups.ts";
 
 const HISTORY = "0123456789abcdef";
 const HOUR = 3_600_000;

@@ -3,12 +3,12 @@ import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { constants, createGzip } from "node:zlib";
 import type { Logger } from "pino";
-import type { BackupReport } from "../node/backup-report.js";
-import type { Node } from "../node/node.js";
-import { generateArchive } from "./archive.js";
-import { BackupFolder, type KeptBackup, sizeOf } from "./backup-folder.js";
-import { backupBounds } from "./bounds.js";
-import { FillWatch } from "./fill-watch.js";
+import type { BackupReport } from "../node/backup-report.ts";
+import type { Node } from "../node/node.ts";
+import { generateArchive } from "./archive.ts";
+import { BackupFolder, type KeptBackup, sizeOf } from "./backup-folder.ts";
+import { backupBounds } from "./bounds.ts";
+import { FillWatch } from "./fill-watch.ts";
 
 /** The dependencies and settings of `ScheduledBackups`. */
 export interface ScheduledBackupsParts {

@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished, vi } from "vitest";
-import { readOptions } from "../options/read-options.js";
-import { certificateNameWarnings } from "./certificate-names.js";
-import { Checklist } from "./checklist.js";
+import { readOptions } from "../options/read-options.ts";
+import { certificateNameWarnings } from "./certificate-names.ts";
+import { Checklist } from "./checklist.ts";
 
 const defaults = await readOptions(["--name", "n1", "--initial-cluster", "n1=127.0.0.1:7401"], {});
 const certificate = (subjectaltname: string) => ({ subject: { CN: "n1" }, subjectaltname });

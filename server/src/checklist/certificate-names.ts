@@ -1,9 +1,9 @@
 import type { PeerCertificate } from "node:tls";
-import { hostOf, isWildcardHost } from "@quorate/common/address";
-import { shellWord } from "@quorate/common/shell-word";
-import { expectedServer } from "@quorate/proto";
-import type { ServerOptions } from "../options/server-options.js";
-import type { ConfigurationWarning } from "./configuration-warnings.js";
+import { hostOf, isWildcardHost } from "#common/address";
+import { shellWord } from "#common/shell-word";
+import { expectedServer } from "#proto";
+import type { ServerOptions } from "../options/server-options.ts";
+import type { ConfigurationWarning } from "./configuration-warnings.ts";
 
 /** What a node presents to those who dial it. Both can change while it runs. */
 export interface Presented {

@@ -2,9 +2,9 @@ import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { readOptions } from "../options/read-options.js";
-import { Checklist } from "./checklist.js";
-import { directoryProblem } from "./directory-problem.js";
+import { readOptions } from "../options/read-options.ts";
+import { Checklist } from "./checklist.ts";
+import { directoryProblem } from "./directory-problem.ts";
 
 const defaults = await readOptions(["--name", "n1", "--initial-cluster", "n1=127.0.0.1:7401"], {});
 const open = { host: "0.0.0.0", port: 1 };

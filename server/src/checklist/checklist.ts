@@ -1,9 +1,9 @@
-import { readableSecretsWarnings } from "@quorate/common/health/secret-warnings";
 import type { Logger } from "pino";
-import { portThatNeedsAuthentication } from "../options/open-ports.js";
-import type { ServerOptions } from "../options/server-options.js";
-import { certificateNameWarnings, type Presented } from "./certificate-names.js";
-import { type ConfigurationWarning, configurationWarnings } from "./configuration-warnings.js";
+import { readableSecretsWarnings } from "#common/health/secret-warnings";
+import { portThatNeedsAuthentication } from "../options/open-ports.ts";
+import type { ServerOptions } from "../options/server-options.ts";
+import { certificateNameWarnings, type Presented } from "./certificate-names.ts";
+import { type ConfigurationWarning, configurationWarnings } from "./configuration-warnings.ts";
 
 /** Milliseconds between checks of a backup directory that cannot be written. */
 const BACKUP_DIR_CHECK_MS = 60_000;

@@ -1,8 +1,8 @@
 import { resolve, sep } from "node:path";
-import { formatAddress, type HostAndPort, hostOf, isWildcardHost } from "@quorate/common/address";
-import { exposesKeys } from "../api/console/exposure.js";
-import { isReachable, portThatNeedsAuthentication } from "../options/open-ports.js";
-import type { ServerOptions } from "../options/server-options.js";
+import { formatAddress, type HostAndPort, hostOf, isWildcardHost } from "#common/address";
+import { exposesKeys } from "../api/console/exposure.ts";
+import { isReachable, portThatNeedsAuthentication } from "../options/open-ports.ts";
+import type { ServerOptions } from "../options/server-options.ts";
 
 /** An item of the production checklist that a node does not meet. */
 export interface ConfigurationWarning {

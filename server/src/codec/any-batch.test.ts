@@ -1,11 +1,11 @@
 import { isDeepStrictEqual } from "node:util";
 import { fromBinary, toBinary } from "@bufbuild/protobuf";
-import { CommandBatchSchema } from "@quorate/proto";
 import * as fc from "fast-check";
 import { expect, it } from "vitest";
-import type { Command } from "../state-machine/command.js";
-import { del } from "../state-machine/machine.test-support.js";
-import { type CommandBatchData, decodeBatch, encodeBatch, stamped } from "./command-codec.js";
+import { CommandBatchSchema } from "#proto";
+import type { Command } from "../state-machine/command.ts";
+import { del } from "../state-machine/machine.test-support.ts";
+import { type CommandBatchData, decodeBatch, encodeBatch, stamped } from "./command-codec.ts";
 
 /** Generate objects with the ordinary prototype. */
 const plain = { noNullPrototype: true } as const;

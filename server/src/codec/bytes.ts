@@ -1,5 +1,5 @@
-import type { Key } from "../state-machine/keys/key.js";
-import type { Value } from "../state-machine/keys/value.js";
+import type { Key } from "../state-machine/keys/key.ts";
+import type { Value } from "../state-machine/keys/value.ts";
 
 /**
  * Maximum size of a value stored as a string. Longer strings cost too much for the garbage collector to copy.

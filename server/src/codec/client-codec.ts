@@ -1,5 +1,5 @@
-import type { ClientInfo as ClientInfoMessage } from "@quorate/proto";
-import type { ClientInfo } from "../state-machine/index.js";
+import type { ClientInfo as ClientInfoMessage } from "#proto";
+import type { ClientInfo } from "../state-machine/index.ts";
 
 /** Encodes the `client` field of a message. */
 export function clientToMessage(client: ClientInfo | undefined): { readonly client?: ClientInfoMessage } {

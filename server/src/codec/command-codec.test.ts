@@ -1,8 +1,8 @@
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
-import { NEWEST_LEVEL, OLDEST_LEVEL } from "@quorate/common/feature-levels";
-import { CommandBatchSchema } from "@quorate/proto";
 import { describe, expect, it } from "vitest";
-import type { CommandBody } from "../state-machine/command.js";
+import { NEWEST_LEVEL, OLDEST_LEVEL } from "#common/feature-levels";
+import { CommandBatchSchema } from "#proto";
+import type { CommandBody } from "../state-machine/command.ts";
 import {
   compare,
   compareValue,
@@ -11,9 +11,9 @@ import {
   range,
   subtreeOf,
   txn,
-} from "../state-machine/machine.test-support.js";
-import { decodeBatch, encodeBatch } from "./command-codec.js";
-import { UnknownFormat, withCurrentRules } from "./command-format.js";
+} from "../state-machine/machine.test-support.ts";
+import { decodeBatch, encodeBatch } from "./command-codec.ts";
+import { UnknownFormat, withCurrentRules } from "./command-format.ts";
 
 const plain = { sessionId: 0, sequence: 0, lowestPending: 0, fence: undefined };
 

@@ -1,18 +1,18 @@
-import { NEWEST_LEVEL } from "@quorate/common/feature-levels";
+import { NEWEST_LEVEL } from "#common/feature-levels";
 import {
   type CommandBatch,
   CommandBatchSchema,
   type Command as CommandMessage,
   codecOf,
   type Written,
-} from "@quorate/proto";
-import type { Command, CommandBody, Stamp } from "../state-machine/command.js";
-import { leaseIdOf } from "../state-machine/leases/lease-id.js";
-import { asBuffer, keyFromBytes, keyToBytes } from "./bytes.js";
-import { clientFromMessage, clientToMessage } from "./client-codec.js";
-import { formatOfCommand, UnknownFormat } from "./command-format.js";
-import { importFromMessage, importToMessage } from "./import-codec.js";
-import { memberFromMessage, memberToMessage } from "./member-codec.js";
+} from "#proto";
+import type { Command, CommandBody, Stamp } from "../state-machine/command.ts";
+import { leaseIdOf } from "../state-machine/leases/lease-id.ts";
+import { asBuffer, keyFromBytes, keyToBytes } from "./bytes.ts";
+import { clientFromMessage, clientToMessage } from "./client-codec.ts";
+import { formatOfCommand, UnknownFormat } from "./command-format.ts";
+import { importFromMessage, importToMessage } from "./import-codec.ts";
+import { memberFromMessage, memberToMessage } from "./member-codec.ts";
 import {
   deleteFromMessage,
   deleteToMessage,
@@ -20,8 +20,8 @@ import {
   fenceToMessage,
   putFromMessage,
   putToMessage,
-} from "./operation-codec.js";
-import { txnFromMessage, txnToMessage } from "./txn-codec.js";
+} from "./operation-codec.ts";
+import { txnFromMessage, txnToMessage } from "./txn-codec.ts";
 
 const wire = codecOf(CommandBatchSchema);
 

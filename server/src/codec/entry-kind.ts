@@ -1,5 +1,5 @@
-import { LogEntryKind } from "@quorate/proto";
-import type { LogEntry } from "../raft/index.js";
+import { LogEntryKind } from "#proto";
+import type { LogEntry } from "../raft/index.ts";
 
 /** Converts a log entry kind to its wire form. */
 export function entryKindToWire(kind: LogEntry["kind"]): LogEntryKind {

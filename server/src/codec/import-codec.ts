@@ -1,7 +1,7 @@
-import type { ImportCommand } from "@quorate/proto";
-import type { Import } from "../state-machine/command.js";
-import { leaseIdOf } from "../state-machine/leases/lease-id.js";
-import { keyFromBytes, keyToBytes, valueFromBytes, valueToBytes } from "./bytes.js";
+import type { ImportCommand } from "#proto";
+import type { Import } from "../state-machine/command.ts";
+import { leaseIdOf } from "../state-machine/leases/lease-id.ts";
+import { keyFromBytes, keyToBytes, valueFromBytes, valueToBytes } from "./bytes.ts";
 
 /** Converts an import to the message stored in the log. */
 export function importToMessage({ revision, changes, leases }: Import): ImportCommand {

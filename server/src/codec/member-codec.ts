@@ -1,5 +1,5 @@
-import type { MemberCommand } from "@quorate/proto";
-import type { SetMember } from "../state-machine/command.js";
+import type { MemberCommand } from "#proto";
+import type { SetMember } from "../state-machine/command.ts";
 
 /** Converts a member's published record to the message stored in the log and the state. */
 export function memberToMessage(member: SetMember): MemberCommand {

@@ -6,11 +6,12 @@ import {
   type PutCommand,
   type RangeCommand,
   type Written,
-} from "@quorate/proto";
-import type { DeleteRange, Fence, LockMode, Put, Range } from "../state-machine/command.js";
-import type { Key } from "../state-machine/keys/key.js";
-import { leaseIdField, leaseIdOf } from "../state-machine/leases/lease-id.js";
-import { keyFromBytes, valueFromBytes } from "./bytes.js";
+} from "#proto";
+import type { DeleteRange, Fence, LockMode, Put, Range } from "../state-machine/command.ts";
+import type { Key } from "../state-machine/keys/key.ts";
+import { leaseIdField, leaseIdOf } from "../state-machine/leases/lease-id.ts";
+import { keyFromBytes, valueFromBytes } from "./bytes.ts";
+import { UnknownFormat } from "./command-format.ts";
 
 /**
  * Encodes a range end: empty for a single key, and a zero byte for an unbounded range.
@@ -80,7 +81,9 @@ function lockToMessage({ kind, permits, onlyIfFree }: NonNullable<Put["lock"]>):
 }
 
 function lockFromMessage({ kind, permits, onlyIfFree }: LockRequest): Put["lock"] {
-  return { kind: lockKinds[kind], permits: Number(permits), onlyIfFree };
+  const known = lockKinds[kind];
+  if (known === undefined) throw new UnknownFormat(`a lock of kind ${kind}`);
+  return { kind: known, permits: Number(permits), onlyIfFree };
 }
 
 export function putToMessage(put: Put): Written<PutCommand> {

@@ -4,17 +4,17 @@ import {
   ErrorCode,
   type RangeResult as RangeResultRecord,
   type StoredEntry,
-} from "@quorate/proto";
-import { attributed, type Entry } from "../state-machine/keys/entry.js";
-import { leaseIdOf } from "../state-machine/leases/lease-id.js";
+} from "#proto";
+import { attributed, type Entry } from "../state-machine/keys/entry.ts";
+import { leaseIdOf } from "../state-machine/leases/lease-id.ts";
 import {
   type RangeEntry,
   type RejectionCode,
   type Result,
   rejectionCodes,
-} from "../state-machine/results/result.js";
-import { keyFromBytes, keyToBytes, valueFromBytes, valueToBytes } from "./bytes.js";
-import { CorruptData } from "./corrupt-data.js";
+} from "../state-machine/results/result.ts";
+import { keyFromBytes, keyToBytes, valueFromBytes, valueToBytes } from "./bytes.ts";
+import { CorruptData } from "./corrupt-data.ts";
 
 const noBytes = new Uint8Array(0);
 

@@ -1,8 +1,8 @@
-import type { CompareCommand, TxnCommand, TxnOperationCommand, Written } from "@quorate/proto";
-import type { Compare, Relation, Txn, TxnOperation } from "../state-machine/command.js";
-import { leaseIdOf } from "../state-machine/leases/lease-id.js";
-import { keyFromBytes } from "./bytes.js";
-import { UnknownFormat } from "./command-format.js";
+import type { CompareCommand, TxnCommand, TxnOperationCommand, Written } from "#proto";
+import type { Compare, Relation, Txn, TxnOperation } from "../state-machine/command.ts";
+import { leaseIdOf } from "../state-machine/leases/lease-id.ts";
+import { keyFromBytes } from "./bytes.ts";
+import { UnknownFormat } from "./command-format.ts";
 import {
   deleteFromMessage,
   deleteToMessage,
@@ -12,7 +12,7 @@ import {
   putToMessage,
   rangeFromMessage,
   rangeToMessage,
-} from "./operation-codec.js";
+} from "./operation-codec.ts";
 
 /** Maps relations to their quorate.v1.Relation enum values. */
 const relationNumbers: Record<Relation, number> = { equal: 1, notEqual: 2, less: 3, greater: 4 };

@@ -1,4 +1,4 @@
-import { MEMBERS_MAX } from "@quorate/common/member-limit";
+import { MEMBERS_MAX } from "#common/member-limit";
 
 const values = {
   /**

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import type { LogEntry, Message } from "../raft/index.js";
-import { nodeBounds } from "./bounds.js";
-import { CommitNotices } from "./commit-notices.js";
+import type { LogEntry, Message } from "../raft/index.ts";
+import { nodeBounds } from "./bounds.ts";
+import { CommitNotices } from "./commit-notices.ts";
 
 const entry: LogEntry = { index: 8, term: 1, kind: "commands", data: new Uint8Array(1) };
 

@@ -1,5 +1,5 @@
-import type { Message } from "../raft/index.js";
-import { nodeBounds } from "./bounds.js";
+import type { Message } from "../raft/index.ts";
+import { nodeBounds } from "./bounds.ts";
 
 /** Milliseconds for which a follower counts as waiting for commits after it forwards a request. */
 const WAITING_MS = 1_000;

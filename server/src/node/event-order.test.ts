@@ -2,8 +2,8 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, it } from "vitest";
-import { orderOf, type Parts } from "./event-order.js";
-import type { AppliedEntry, PartEvents } from "./part.js";
+import { orderOf, type Parts } from "./event-order.ts";
+import type { AppliedEntry, PartEvents } from "./part.ts";
 
 const names = Object.keys({
   administration: 0,

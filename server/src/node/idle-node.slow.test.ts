@@ -2,9 +2,9 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { openDataDirectory } from "../storage/data-directory.js";
-import { nextTurn } from "./next-turn.js";
-import { startSingleNode, submit } from "./single-node.test-support.js";
+import { openDataDirectory } from "../storage/data-directory.ts";
+import { nextTurn } from "./next-turn.ts";
+import { startSingleNode, submit } from "./single-node.test-support.ts";
 
 const TICK_MS = 25;
 

@@ -1,6 +1,6 @@
-import { LEADER_PRIORITY_USUAL, type ServerOptions } from "../options/server-options.js";
-import type { Placement } from "../state-machine/index.js";
-import type { Identity } from "../storage/identity/identity-file.js";
+import { LEADER_PRIORITY_USUAL, type ServerOptions } from "../options/server-options.ts";
+import type { Placement } from "../state-machine/index.ts";
+import type { Identity } from "../storage/identity/identity-file.ts";
 
 /** The memory of the process, which holds the state. */
 export interface WatchedHeap {

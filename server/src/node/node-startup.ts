@@ -1,13 +1,13 @@
 import type { Logger } from "pino";
-import type { DataDirectory } from "../storage/data-directory.js";
-import type { Identity } from "../storage/identity/identity-file.js";
-import type { Dialling } from "../transport/dialling.js";
-import { Peers } from "../transport/peers.js";
-import { ClusterBootstrap } from "./bootstrap/cluster-bootstrap.js";
-import type { Installation } from "./bootstrap/installation.js";
-import { checkNoSuccessor } from "./bootstrap/successor-check.js";
-import { survivorCheck } from "./bootstrap/survivor-check.js";
-import type { Node } from "./node.js";
+import type { DataDirectory } from "../storage/data-directory.ts";
+import type { Identity } from "../storage/identity/identity-file.ts";
+import type { Dialling } from "../transport/dialling.ts";
+import { Peers } from "../transport/peers.ts";
+import { ClusterBootstrap } from "./bootstrap/cluster-bootstrap.ts";
+import type { Installation } from "./bootstrap/installation.ts";
+import { checkNoSuccessor } from "./bootstrap/successor-check.ts";
+import { survivorCheck } from "./bootstrap/survivor-check.ts";
+import type { Node } from "./node.ts";
 
 /**
  * Starts a node's participation in its cluster. The node has already opened its log and listens for peers,

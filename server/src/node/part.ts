@@ -1,4 +1,4 @@
-import type { Applied } from "../state-machine/index.js";
+import type { Applied } from "../state-machine/index.ts";
 
 /** The position of a node's state in the log. */
 export interface StatePosition {

@@ -1,15 +1,15 @@
-import type { AdministerResponse, PeerMessage, SendSnapshotRequest } from "@quorate/proto";
-import type { AdmissionState, Caller } from "../transport/handshake.js";
-import type { PeerLink } from "../transport/peer-link.js";
-import type { PeerReceiver } from "../transport/peer-service.js";
-import type { SnapshotProgress } from "../transport/snapshot-service.js";
-import type { NodeAssembly } from "./assembly.js";
-import { admissionOf } from "./bootstrap/admission.js";
-import { StartCheck } from "./bootstrap/start-check.js";
-import { filesLost } from "./failure.js";
-import type { AdministeredChange } from "./members/administration.js";
-import { Rejections } from "./members/rejections.js";
-import { RollbackReport } from "./members/rollback-report.js";
+import type { AdministerResponse, PeerMessage, SendSnapshotRequest } from "#proto";
+import type { AdmissionState, Caller } from "../transport/handshake.ts";
+import type { PeerLink } from "../transport/peer-link.ts";
+import type { PeerReceiver } from "../transport/peer-service.ts";
+import type { SnapshotProgress } from "../transport/snapshot-service.ts";
+import type { NodeAssembly } from "./assembly.ts";
+import { admissionOf } from "./bootstrap/admission.ts";
+import { StartCheck } from "./bootstrap/start-check.ts";
+import { filesLost } from "./failure.ts";
+import type { AdministeredChange } from "./members/administration.ts";
+import { Rejections } from "./members/rejections.ts";
+import { RollbackReport } from "./members/rollback-report.ts";
 
 /** Handles RPCs from peers and peer connection events. */
 export class PeerCalls implements PeerReceiver {

@@ -1,18 +1,18 @@
-import type { PeerMessage } from "@quorate/proto";
 import type { Logger } from "pino";
-import type { Message, Raft } from "../raft/index.js";
-import { toRaftMessage } from "../transport/peer-codec.js";
-import type { CommitNotices } from "./commit-notices.js";
-import type { DataFiles } from "./durability/data-files.js";
-import type { LogQueue } from "./durability/log-queue.js";
-import type { Lessor } from "./leases/lessor.js";
-import type { HeldHistory } from "./maintenance/held-history.js";
-import type { LowSpaceControl } from "./maintenance/low-space-control.js";
-import type { LinkSurvey } from "./members/leadership/link-survey.js";
-import type { PeerRoundTrips } from "./peer-round-trips.js";
-import type { ProposalRoute } from "./requests/proposal-route.js";
-import type { StateAgreement } from "./state-check/state-agreement.js";
-import type { TracedEntries } from "./traces/traced-entries.js";
+import type { PeerMessage } from "#proto";
+import type { Message, Raft } from "../raft/index.ts";
+import { toRaftMessage } from "../transport/peer-codec.ts";
+import type { CommitNotices } from "./commit-notices.ts";
+import type { DataFiles } from "./durability/data-files.ts";
+import type { LogQueue } from "./durability/log-queue.ts";
+import type { Lessor } from "./leases/lessor.ts";
+import type { HeldHistory } from "./maintenance/held-history.ts";
+import type { LowSpaceControl } from "./maintenance/low-space-control.ts";
+import type { LinkSurvey } from "./members/leadership/link-survey.ts";
+import type { PeerRoundTrips } from "./peer-round-trips.ts";
+import type { ProposalRoute } from "./requests/proposal-route.ts";
+import type { StateAgreement } from "./state-check/state-agreement.ts";
+import type { TracedEntries } from "./traces/traced-entries.ts";
 
 /** The receivers of incoming messages. */
 export interface PeerInboxParts {

@@ -1,13 +1,13 @@
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
-import { PeerMessageSchema } from "@quorate/proto";
-import type { Message, Outgoing } from "../raft/index.js";
-import { toPeerMessage } from "../transport/peer-codec.js";
-import type { PeerLink } from "../transport/peer-link.js";
-import type { Peers } from "../transport/peers.js";
-import { CommitNotices } from "./commit-notices.js";
-import type { PeerRoundTrips } from "./peer-round-trips.js";
-import type { TracedEntries } from "./traces/traced-entries.js";
-import type { Turns } from "./turns.js";
+import { PeerMessageSchema } from "#proto";
+import type { Message, Outgoing } from "../raft/index.ts";
+import { toPeerMessage } from "../transport/peer-codec.ts";
+import type { PeerLink } from "../transport/peer-link.ts";
+import type { Peers } from "../transport/peers.ts";
+import { CommitNotices } from "./commit-notices.ts";
+import type { PeerRoundTrips } from "./peer-round-trips.ts";
+import type { TracedEntries } from "./traces/traced-entries.ts";
+import type { Turns } from "./turns.ts";
 
 /** The content of a message between nodes, as `create` accepts it. */
 export type PeerMessageContent = NonNullable<MessageInitShape<typeof PeerMessageSchema>["message"]>;

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { PeerRoundTrips } from "./peer-round-trips.js";
+import { PeerRoundTrips } from "./peer-round-trips.ts";
 
 const trips = (): { readonly all: PeerRoundTrips; readonly sumOf: (id: number) => number | undefined } => {
   const all = new PeerRoundTrips();

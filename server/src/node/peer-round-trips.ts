@@ -1,4 +1,4 @@
-import { Durations } from "./durations.js";
+import { Durations } from "./durations.ts";
 
 /**
  * Milliseconds after which the count of unanswered heartbeats is reset, since lost ones are never answered.

@@ -1,6 +1,6 @@
-import type { ConfigurationAt, RaftConfig } from "../raft/index.js";
-import { nodeBounds } from "./bounds.js";
-import type { NodeOptions } from "./node-options.js";
+import type { ConfigurationAt, RaftConfig } from "../raft/index.ts";
+import { nodeBounds } from "./bounds.ts";
+import type { NodeOptions } from "./node-options.ts";
 
 /** Number of Raft ticks per heartbeat interval. High enough for randomized election timeouts to differ. */
 const TICKS_PER_HEARTBEAT = 4;

@@ -1,7 +1,7 @@
 import { beforeEach, expect, it } from "vitest";
-import { noQuorum } from "./failure.js";
-import { Readiness } from "./readiness.js";
-import type { ReadCallback } from "./requests/reads.js";
+import { noQuorum } from "./failure.ts";
+import { Readiness } from "./readiness.ts";
+import type { ReadCallback } from "./requests/reads.ts";
 
 let status: { leader: number; unheard: boolean; stalled: boolean; commitIndex: number; appliedIndex: number };
 let questions: ReadCallback[];

@@ -1,7 +1,7 @@
-import type { RaftStatus } from "../raft/index.js";
-import { nodeBounds } from "./bounds.js";
-import type { Part } from "./part.js";
-import type { ReadCallback } from "./requests/reads.js";
+import type { RaftStatus } from "../raft/index.ts";
+import { nodeBounds } from "./bounds.ts";
+import type { Part } from "./part.ts";
+import type { ReadCallback } from "./requests/reads.ts";
 
 /** Whether a node can serve, with a human-readable reason if it cannot. */
 export interface ReadinessState {

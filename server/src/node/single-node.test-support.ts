@@ -1,16 +1,16 @@
-import { NEWEST_LEVEL } from "@quorate/common/feature-levels";
 import { pino } from "pino";
-import { eventually } from "../../../test/eventually.js";
-import { readOptions } from "../options/read-options.js";
-import type { CommandBody, Result } from "../state-machine/index.js";
-import type { DataDirectory } from "../storage/data-directory.js";
-import { diskStorage } from "../storage/disk-storage.js";
-import { plainDialling } from "../transport/dialling.js";
-import { establishIdentity, loadIdentity, recordStart, withNewStart } from "./bootstrap/identity.js";
-import type { Failure } from "./failure.js";
-import { Node } from "./node.js";
-import { NodeStartup } from "./node-startup.js";
-import { sessionless } from "./requests/proposals.js";
+import { NEWEST_LEVEL } from "#common/feature-levels";
+import { eventually } from "../../../test/eventually.ts";
+import { readOptions } from "../options/read-options.ts";
+import type { CommandBody, Result } from "../state-machine/index.ts";
+import type { DataDirectory } from "../storage/data-directory.ts";
+import { diskStorage } from "../storage/disk-storage.ts";
+import { plainDialling } from "../transport/dialling.ts";
+import { establishIdentity, loadIdentity, recordStart, withNewStart } from "./bootstrap/identity.ts";
+import type { Failure } from "./failure.ts";
+import { Node } from "./node.ts";
+import { NodeStartup } from "./node-startup.ts";
+import { sessionless } from "./requests/proposals.ts";
 
 const logger = pino({ level: "silent" });
 

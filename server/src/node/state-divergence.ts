@@ -1,4 +1,4 @@
-import { replaceAdvice } from "../storage/identity/member-advice.js";
+import { replaceAdvice } from "../storage/identity/member-advice.ts";
 
 /**
  * Thrown when this node's state differs from that of other nodes at the same index. The node must stop

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { Turns } from "./turns.js";
+import { Turns } from "./turns.ts";
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => {

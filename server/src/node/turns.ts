@@ -1,4 +1,4 @@
-import { StateDivergence } from "./state-divergence.js";
+import { StateDivergence } from "./state-divergence.ts";
 
 /** Hooks for handling a fatal error. */
 interface Ending {

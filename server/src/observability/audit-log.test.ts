@@ -13,8 +13,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import pino from "pino";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { AuditLog } from "./audit-log.js";
-import { observabilityBounds } from "./bounds.js";
+import { AuditLog } from "./audit-log.ts";
+import { observabilityBounds } from "./bounds.ts";
 
 const limits = { fileBytesMax: 100, filesKept: 2, waitingBytesMax: 1_000 };
 let dir = "";

@@ -2,9 +2,9 @@ import { appendFileSync } from "node:fs";
 import { appendFile, open, rename, stat, truncate } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Logger } from "pino";
-import { bounds } from "../bounds.js";
-import { nextTurn } from "../node/next-turn.js";
-import { observabilityBounds } from "./bounds.js";
+import { bounds } from "../bounds.ts";
+import { nextTurn } from "../node/next-turn.ts";
+import { observabilityBounds } from "./bounds.ts";
 
 const NEWLINE = 0x0a;
 

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { etcdMetricDefinitions } from "./etcd-metrics.js";
-import type { Measured } from "./metrics.js";
+import { etcdMetricDefinitions } from "./etcd-metrics.ts";
+import type { Measured } from "./metrics.ts";
 
 /** The reported counts of handled requests, by status. */
 function handled(operations: Partial<Measured["operations"]>): Record<string, unknown> {

@@ -1,5 +1,5 @@
-import { errorDefinitions, type WireErrorCode } from "@quorate/proto";
-import { type Measured, type MetricDefinition, metricDefinitions } from "./metrics.js";
+import { errorDefinitions, type WireErrorCode } from "#proto";
+import { type Measured, type MetricDefinition, metricDefinitions } from "./metrics.ts";
 
 /**
  * The gRPC labels that etcd's alert rules and dashboards aggregate by. All client operations, unary or

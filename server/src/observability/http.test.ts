@@ -1,6 +1,6 @@
 import { createServer } from "node:http";
 import { expect, it, vi } from "vitest";
-import { createHttpServer, type HttpSecurity } from "./http.js";
+import { createHttpServer, type HttpSecurity } from "./http.ts";
 
 it("checks for silent connections at least as often as they time out", () => {
   const security = { createServer: vi.fn<HttpSecurity["createServer"]>(createServer), trusts: () => true };

@@ -1,7 +1,7 @@
 import { setFlagsFromString } from "node:v8";
 import { expect, it, vi } from "vitest";
-import { eventually } from "../../../test/eventually.js";
-import { collectGarbage, LiveHeap } from "./live-heap.js";
+import { eventually } from "../../../test/eventually.ts";
+import { collectGarbage, LiveHeap } from "./live-heap.ts";
 
 vi.mock("node:v8", { spy: true });
 

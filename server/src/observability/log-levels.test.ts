@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { LogLevels } from "./log-levels.js";
-import { createLogger } from "./logger.js";
-import { MemberNames } from "./member-names.js";
+import { LogLevels } from "./log-levels.ts";
+import { createLogger } from "./logger.ts";
+import { MemberNames } from "./member-names.ts";
 
 it("a log level change applies to a logger and to its existing and future children", () => {
   const lines: string[] = [];

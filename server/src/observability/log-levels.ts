@@ -1,5 +1,5 @@
 import type { Logger } from "pino";
-import type { LogLevel } from "../options/server-options.js";
+import type { LogLevel } from "../options/server-options.ts";
 
 /**
  * Manages the log level, which can be changed at runtime. Each pino logger has its own level, so all loggers

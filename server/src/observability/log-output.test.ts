@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { observabilityBounds } from "./bounds.js";
-import { LogOutput } from "./log-output.js";
+import { observabilityBounds } from "./bounds.ts";
+import { LogOutput } from "./log-output.ts";
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());

@@ -1,6 +1,6 @@
 import { constants, fstatSync, openSync, writeSync } from "node:fs";
 import { isatty } from "node:tty";
-import { observabilityBounds } from "./bounds.js";
+import { observabilityBounds } from "./bounds.ts";
 
 /** Milliseconds between attempts to write to a reader that is behind. Every new line is an attempt too. */
 const RETRY_MS = 20;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import type { LogFormat } from "../options/server-options.js";
-import { createLogger } from "./logger.js";
-import { MemberNames } from "./member-names.js";
+import type { LogFormat } from "../options/server-options.ts";
+import { createLogger } from "./logger.ts";
+import { MemberNames } from "./member-names.ts";
 
 /** The output of a logger after `say` has used it. */
 function written(

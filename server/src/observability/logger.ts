@@ -1,9 +1,9 @@
 import { type DestinationStream, type Logger, pino } from "pino";
 import { prettyFactory } from "pino-pretty";
-import type { LogFormat, LogLevel } from "../options/server-options.js";
-import { idText } from "../raft/index.js";
-import { LogLevels } from "./log-levels.js";
-import type { MemberNames } from "./member-names.js";
+import type { LogFormat, LogLevel } from "../options/server-options.ts";
+import { idText } from "../raft/index.ts";
+import { LogLevels } from "./log-levels.ts";
+import type { MemberNames } from "./member-names.ts";
 
 /** How the log is written. */
 export interface LoggerOptions {

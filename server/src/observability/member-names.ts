@@ -1,4 +1,4 @@
-import { idText } from "../raft/index.js";
+import { idText } from "../raft/index.ts";
 
 /** Provides member names and the current term to the logger. Both are unknown until the node has started. */
 export class MemberNames {

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { metricDefinitions } from "./metrics.js";
+import { metricDefinitions } from "./metrics.ts";
 
 it("reports a node that receives heartbeats but no entries", () => {
   const read = (stalled: boolean) =>

@@ -1,10 +1,10 @@
-import type { WireErrorCode } from "@quorate/proto";
 import { collectDefaultMetrics, Registry } from "prom-client";
-import type { BackupReport } from "../node/backup-report.js";
-import { type Durations, durationBoundsMs } from "../node/durations.js";
-import type { Node } from "../node/node.js";
-import type { Tracer } from "../node/traces/tracer.js";
-import type { TurnMeter } from "./turn-meter.js";
+import type { WireErrorCode } from "#proto";
+import type { BackupReport } from "../node/backup-report.ts";
+import { type Durations, durationBoundsMs } from "../node/durations.ts";
+import type { Node } from "../node/node.ts";
+import type { Tracer } from "../node/traces/tracer.ts";
+import type { TurnMeter } from "./turn-meter.ts";
 
 /** Statistics on client operations. */
 interface OperationCounts {

@@ -1,7 +1,7 @@
 import { type ExportResult, ExportResultCode } from "@opentelemetry/core";
 import { type ReadableSpan, TracerProvider } from "@opentelemetry/sdk-trace";
 import { expect, it } from "vitest";
-import { SpanDelivery } from "./span-delivery.js";
+import { SpanDelivery } from "./span-delivery.ts";
 
 it("bounds the span queue for a hung exporter, counts dropped spans, and reports the failure once", async () => {
   const batches: { spans: ReadableSpan[]; done: (result: ExportResult) => void }[] = [];

@@ -1,6 +1,6 @@
 import { ExportResultCode } from "@opentelemetry/core";
 import { BatchSpanProcessor, type ReadableSpan, type SpanExporter } from "@opentelemetry/sdk-trace";
-import type { Batching } from "./trace-settings.js";
+import type { Batching } from "./trace-settings.ts";
 
 /** A span processor, as the SDK calls it. */
 type Processor = Pick<BatchSpanProcessor, "onStart" | "onEnd" | "forceFlush" | "shutdown">;

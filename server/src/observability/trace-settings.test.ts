@@ -4,7 +4,7 @@ import {
   batchingFromEnvironment,
   samplerFromEnvironment,
   spanLimitsFromEnvironment,
-} from "./trace-settings.js";
+} from "./trace-settings.ts";
 
 afterEach(() => vi.unstubAllEnvs());
 

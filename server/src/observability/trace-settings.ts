@@ -11,7 +11,7 @@ import {
   type SpanLimits,
   TraceIdRatioBasedSampler,
 } from "@opentelemetry/sdk-trace";
-import { observabilityBounds } from "./bounds.js";
+import { observabilityBounds } from "./bounds.ts";
 
 const PARENT_BASED = "parentbased_";
 

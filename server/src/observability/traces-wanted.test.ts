@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { tracesWanted } from "./traces-wanted.js";
+import { tracesWanted } from "./traces-wanted.ts";
 
 it.each([
   ["nothing", {}, "no"],

@@ -31,16 +31,16 @@ import {
   ATTR_SERVICE_VERSION,
   RPC_SYSTEM_NAME_VALUE_GRPC,
 } from "@opentelemetry/semantic-conventions";
-import { errorDefinitions, type TraceContext, type WireErrorCode } from "@quorate/proto";
 import type { Logger } from "pino";
-import type { Span, TraceParent, Tracer } from "../node/traces/tracer.js";
-import { observabilityBounds } from "./bounds.js";
-import { SpanDelivery } from "./span-delivery.js";
+import { errorDefinitions, type TraceContext, type WireErrorCode } from "#proto";
+import type { Span, TraceParent, Tracer } from "../node/traces/tracer.ts";
+import { observabilityBounds } from "./bounds.ts";
+import { SpanDelivery } from "./span-delivery.ts";
 import {
   batchingFromEnvironment,
   samplerFromEnvironment,
   spanLimitsFromEnvironment,
-} from "./trace-settings.js";
+} from "./trace-settings.ts";
 
 /**
  * gRPC statuses that are server errors by OpenTelemetry's conventions for RPC: all others are the client's.

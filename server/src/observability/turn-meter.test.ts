@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { eventuallyPasses } from "../../../test/eventually.js";
-import { during } from "../node/turn-shares.js";
-import { observabilityBounds } from "./bounds.js";
-import { TurnMeter } from "./turn-meter.js";
+import { eventuallyPasses } from "../../../test/eventually.ts";
+import { during } from "../node/turn-shares.ts";
+import { observabilityBounds } from "./bounds.ts";
+import { TurnMeter } from "./turn-meter.ts";
 
 /** A meter that samples every 10 ms, or after each longer iteration. */
 function measuring() {

@@ -1,8 +1,8 @@
 import { closeSync, openSync, readSync } from "node:fs";
 import { PerformanceObserver, performance } from "node:perf_hooks";
 import type { Logger } from "pino";
-import { type TurnTask, takeLargestShare } from "../node/turn-shares.js";
-import { observabilityBounds } from "./bounds.js";
+import { type TurnTask, takeLargestShare } from "../node/turn-shares.ts";
+import { observabilityBounds } from "./bounds.ts";
 
 /** Minimum milliseconds of work between two samples. An iteration may be overestimated by up to this much. */
 const SAMPLE_MS = 10;

@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
 import { expect, it } from "vitest";
-import { keyOfBytes } from "./byte-keys.js";
-import { keyOf, pathOf } from "./path.js";
+import { keyOfBytes } from "./byte-keys.ts";
+import { keyOf, pathOf } from "./path.ts";
 
 const bytes = fc
   .array(fc.oneof({ weight: 2, arbitrary: fc.constantFrom(0, 1, 46, 47) }, fc.nat({ max: 255 })), {

@@ -1,4 +1,4 @@
-import type { Key } from "../state-machine/index.js";
+import type { Key } from "../state-machine/index.ts";
 
 // Keys are arbitrary bytes. Native clients use paths, while etcd clients also use keys such as "foo" and
 // "/app/". Keys that begin with a zero byte are internal (users, roles, tokens), so a client key that begins

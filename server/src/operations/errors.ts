@@ -1,8 +1,8 @@
-import { errorDefinitions, isWireErrorCode, type WireErrorCode } from "@quorate/proto";
-import type { Failure } from "../node/failure.js";
-import type { ErrorResult } from "../state-machine/index.js";
+import { errorDefinitions, isWireErrorCode, type WireErrorCode } from "#proto";
+import type { Failure } from "../node/failure.ts";
+import type { ErrorResult } from "../state-machine/index.ts";
 
-export { rollbackMessage } from "@quorate/proto";
+export { rollbackMessage } from "#proto";
 export type { WireErrorCode };
 
 /** A failed request. The code indicates whether the request may have taken effect. */

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { put, txn } from "../state-machine/machine.test-support.js";
-import { checkFeatureLevel } from "./feature-level.js";
+import { put, txn } from "../state-machine/machine.test-support.ts";
+import { checkFeatureLevel } from "./feature-level.ts";
 
 const nodeAt = (clusterLevel, older, ready = true) => ({
   machine: { clusterLevel },

@@ -1,4 +1,4 @@
-import type { Node } from "../node/node.js";
+import type { Node } from "../node/node.ts";
 import {
   type CommandBody,
   type ErrorResult,
@@ -6,7 +6,7 @@ import {
   hasTtl,
   LOCKS_LEVEL,
   TIMES_LEVEL,
-} from "../state-machine/index.js";
+} from "../state-machine/index.ts";
 
 /** The parts of a node that tell its cluster's feature level. */
 export type LevelledNode = Pick<Node, "machine" | "memberList" | "readiness">;

@@ -1,15 +1,15 @@
-import type { OperationTrace } from "../node/traces/operation-trace.js";
-import type { Tracer } from "../node/traces/tracer.js";
-import type { OperationCall } from "./calls.js";
-import { isProblem, type Problem, problemOf, RequestError } from "./errors.js";
-import type { Audit } from "./observers/audit.js";
-import { outcomeBytes } from "./observers/load-bytes.js";
-import type { LoadMeter } from "./observers/load-meter.js";
-import type { OperationMeter } from "./observers/operation-meter.js";
-import { traceOf } from "./observers/operation-tracing.js";
-import type { RequestLog } from "./observers/request-log.js";
-import type { OperationRequest, OpResult, RequestInfo } from "./operation-request.js";
-import type { Origin } from "./origin.js";
+import type { OperationTrace } from "../node/traces/operation-trace.ts";
+import type { Tracer } from "../node/traces/tracer.ts";
+import type { OperationCall } from "./calls.ts";
+import { isProblem, type Problem, problemOf, RequestError } from "./errors.ts";
+import type { Audit } from "./observers/audit.ts";
+import { outcomeBytes } from "./observers/load-bytes.ts";
+import type { LoadMeter } from "./observers/load-meter.ts";
+import type { OperationMeter } from "./observers/operation-meter.ts";
+import { traceOf } from "./observers/operation-tracing.ts";
+import type { RequestLog } from "./observers/request-log.ts";
+import type { OperationRequest, OpResult, RequestInfo } from "./operation-request.ts";
+import type { Origin } from "./origin.ts";
 
 /** The observers that are notified of every operation. */
 export interface Observers {

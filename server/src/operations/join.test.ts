@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import type { Command, CommandBody } from "../state-machine/index.js";
-import { type JoinedNode, join } from "./join.js";
+import type { Command, CommandBody } from "../state-machine/index.ts";
+import { type JoinedNode, join } from "./join.ts";
 
 /** Requests to join as the added member n4. Returns the submitted commands and the error. */
 async function joinWith(incarnation: string, level = 14, clusterLevel = 14) {

@@ -1,12 +1,12 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { beforeEach, describe, expect, it } from "vitest";
-import { bounds } from "../bounds.js";
-import { decodeBatch, encodeBatch } from "../codec/command-codec.js";
-import { withCurrentRules } from "../codec/command-format.js";
-import { nodeBounds } from "../node/bounds.js";
-import { HeldHistory } from "../node/maintenance/held-history.js";
-import { Proposals, sessionless } from "../node/requests/proposals.js";
-import type { Command, Range, Txn, TxnOperation } from "../state-machine/index.js";
+import { bounds } from "../bounds.ts";
+import { decodeBatch, encodeBatch } from "../codec/command-codec.ts";
+import { withCurrentRules } from "../codec/command-format.ts";
+import { nodeBounds } from "../node/bounds.ts";
+import { HeldHistory } from "../node/maintenance/held-history.ts";
+import { Proposals, sessionless } from "../node/requests/proposals.ts";
+import type { Command, Range, Txn, TxnOperation } from "../state-machine/index.ts";
 import {
   compare,
   compareValue,
@@ -17,12 +17,12 @@ import {
   subtreeOf,
   TestMachine,
   txn,
-} from "../state-machine/machine.test-support.js";
-import { Limiters } from "./limits/limiters.js";
-import { partialNode } from "./node.test-support.js";
-import { Operations } from "./operations.js";
-import { type Origin, RequestClient } from "./origin.js";
-import { ListCache } from "./reads/list-cache.js";
+} from "../state-machine/machine.test-support.ts";
+import { Limiters } from "./limits/limiters.ts";
+import { partialNode } from "./node.test-support.ts";
+import { Operations } from "./operations.ts";
+import { type Origin, RequestClient } from "./origin.ts";
+import { ListCache } from "./reads/list-cache.ts";
 
 const MIB = 1024 * 1024;
 const unpaged = { txnOperationsMax: 128, leaseTtlMaxMs: 1_000, isUnpaged: true } as const;

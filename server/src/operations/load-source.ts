@@ -1,6 +1,6 @@
 import { unescape as percentDecoded } from "node:querystring";
-import type { Caller } from "./auth/callers.js";
-import { operationBounds } from "./bounds.js";
+import type { Caller } from "./auth/callers.ts";
+import { operationBounds } from "./bounds.ts";
 
 /** Whom a call's load is attributed to: an application of a user or, if it has no name, its host. */
 export class LoadSource {

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import type { ErrorResult } from "../state-machine/index.js";
-import { put, TestMachine } from "../state-machine/machine.test-support.js";
-import { mutationOutcome } from "./mutation-outcome.js";
+import type { ErrorResult } from "../state-machine/index.ts";
+import { put, TestMachine } from "../state-machine/machine.test-support.ts";
+import { mutationOutcome } from "./mutation-outcome.ts";
 
 const problem: ErrorResult = { kind: "error", code: "SESSION_FULL", message: "full", revision: 0 };
 const overloaded: ErrorResult = { ...problem, code: "OVERLOADED" };

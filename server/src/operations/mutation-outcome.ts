@@ -1,8 +1,8 @@
-import type { Failure } from "../node/failure.js";
-import { isWithdrawn, type Result } from "../state-machine/index.js";
-import type { Verdict } from "./admission.js";
-import { isProblem, type Problem, RequestError } from "./errors.js";
-import type { Mutation, MutationResults } from "./operation-request.js";
+import type { Failure } from "../node/failure.ts";
+import { isWithdrawn, type Result } from "../state-machine/index.ts";
+import type { Verdict } from "./admission.ts";
+import { isProblem, type Problem, RequestError } from "./errors.ts";
+import type { Mutation, MutationResults } from "./operation-request.ts";
 
 /** The kind of result that each mutation has. */
 const resultKinds: { readonly [Kind in Mutation["kind"]]: MutationResults[Kind]["kind"] } = {

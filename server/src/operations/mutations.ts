@@ -1,6 +1,6 @@
-import type { Failure } from "../node/failure.js";
-import type { Node } from "../node/node.js";
-import type { WeighedCommand } from "../node/requests/command-weight.js";
+import type { Failure } from "../node/failure.ts";
+import type { Node } from "../node/node.ts";
+import type { WeighedCommand } from "../node/requests/command-weight.ts";
 import {
   acknowledgement,
   isReadOnly,
@@ -8,23 +8,23 @@ import {
   type Revoke,
   type Txn,
   withdrawal,
-} from "../state-machine/index.js";
-import { type Admission, type AdmittingNode, type CheckedMutation, WriteAdmission } from "./admission.js";
-import { withoutHiddenRoots } from "./auth/hidden-roots.js";
-import { operationBounds } from "./bounds.js";
-import type { InFlightOperation } from "./in-flight-operation.js";
-import { checkEnd } from "./leases/ownerless-leases.js";
-import { checked } from "./limits/mutation-bounds.js";
-import { requestLimitsOf } from "./limits/mutation-limits.js";
-import type { RequestScheduler } from "./limits/request-scheduler.js";
-import { mutationOutcome } from "./mutation-outcome.js";
-import type { Mutation } from "./operation-request.js";
-import type { Origin } from "./origin.js";
-import { readTxn } from "./reads/read-only-txns.js";
-import type { ReadPace } from "./reads/read-pace.js";
-import { checkSecret, checkSession } from "./session-secret.js";
-import { SessionWrites } from "./session-writes.js";
-import { acknowledgeResults, type ReceivedResults } from "./sessions/acknowledgements.js";
+} from "../state-machine/index.ts";
+import { type Admission, type AdmittingNode, type CheckedMutation, WriteAdmission } from "./admission.ts";
+import { withoutHiddenRoots } from "./auth/hidden-roots.ts";
+import { operationBounds } from "./bounds.ts";
+import type { InFlightOperation } from "./in-flight-operation.ts";
+import { checkEnd } from "./leases/ownerless-leases.ts";
+import { checked } from "./limits/mutation-bounds.ts";
+import { requestLimitsOf } from "./limits/mutation-limits.ts";
+import type { RequestScheduler } from "./limits/request-scheduler.ts";
+import { mutationOutcome } from "./mutation-outcome.ts";
+import type { Mutation } from "./operation-request.ts";
+import type { Origin } from "./origin.ts";
+import { readTxn } from "./reads/read-only-txns.ts";
+import type { ReadPace } from "./reads/read-pace.ts";
+import { checkSecret, checkSession } from "./session-secret.ts";
+import { SessionWrites } from "./session-writes.ts";
+import { acknowledgeResults, type ReceivedResults } from "./sessions/acknowledgements.ts";
 
 /** The parts of a node that mutations need. */
 type ChangingNode = AdmittingNode & Pick<Node, "submit" | "read">;

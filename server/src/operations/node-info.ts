@@ -1,4 +1,4 @@
-import type { Node } from "../node/node.js";
+import type { Node } from "../node/node.ts";
 
 /**
  * The part of a node that the APIs may use directly. State and commands are accessible only through

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { compare, del, put, range, txn } from "../state-machine/machine.test-support.js";
-import { pathIn, subjectsOf } from "./operation-request.js";
-import { listRange } from "./ranges.js";
+import { compare, del, put, range, txn } from "../state-machine/machine.test-support.ts";
+import { pathIn, subjectsOf } from "./operation-request.ts";
+import { listRange } from "./ranges.ts";
 
 it("logs and traces show a list's directory as its path, even for a later page", () => {
   const listings = [

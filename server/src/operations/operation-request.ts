@@ -16,10 +16,10 @@ import {
   type Txn,
   type TxnOperation,
   type TxnResult,
-} from "../state-machine/index.js";
-import type { OperationCall } from "./calls.js";
-import type { Origin } from "./origin.js";
-import { shortPathOf } from "./path.js";
+} from "../state-machine/index.ts";
+import type { OperationCall } from "./calls.ts";
+import type { Origin } from "./origin.ts";
+import { shortPathOf } from "./path.ts";
 
 /** The mutations that clients ask for. */
 export type Mutation = Put | DeleteRange | Txn | Grant | Revoke;

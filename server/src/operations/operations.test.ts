@@ -1,16 +1,16 @@
 import { beforeEach, expect, it } from "vitest";
-import { eventuallyPasses } from "../../../test/eventually.js";
-import { bounds } from "../bounds.js";
-import { HeldHistory } from "../node/maintenance/held-history.js";
-import { authKey, authOnKey, authValue } from "../state-machine/index.js";
-import { put, range, TestMachine } from "../state-machine/machine.test-support.js";
-import { isProblem, outcomeOf, type Problem, RequestError } from "./errors.js";
-import type { LeaseState } from "./leases/lease-state.js";
-import { type Limiter, Limiters } from "./limits/limiters.js";
-import { partialNode } from "./node.test-support.js";
-import { Audit, type AuditRecord } from "./observers/audit.js";
-import { Operations } from "./operations.js";
-import { RequestClient } from "./origin.js";
+import { eventuallyPasses } from "../../../test/eventually.ts";
+import { bounds } from "../bounds.ts";
+import { HeldHistory } from "../node/maintenance/held-history.ts";
+import { authKey, authOnKey, authValue } from "../state-machine/index.ts";
+import { put, range, TestMachine } from "../state-machine/machine.test-support.ts";
+import { isProblem, outcomeOf, type Problem, RequestError } from "./errors.ts";
+import type { LeaseState } from "./leases/lease-state.ts";
+import { type Limiter, Limiters } from "./limits/limiters.ts";
+import { partialNode } from "./node.test-support.ts";
+import { Audit, type AuditRecord } from "./observers/audit.ts";
+import { Operations } from "./operations.ts";
+import { RequestClient } from "./origin.ts";
 
 let state: TestMachine;
 let operations: Operations;

@@ -1,10 +1,10 @@
-import { bounds } from "../bounds.js";
-import type { Renewed } from "../node/leases/forwarded-keep-alives.js";
-import type { Node } from "../node/node.js";
-import { weight } from "../node/requests/command-weight.js";
-import { type Done as Submitted, sessionless } from "../node/requests/proposals.js";
-import type { Tracer } from "../node/traces/tracer.js";
-import type { WatchSpec } from "../node/watches/watch.js";
+import { bounds } from "../bounds.ts";
+import type { Renewed } from "../node/leases/forwarded-keep-alives.ts";
+import type { Node } from "../node/node.ts";
+import { weight } from "../node/requests/command-weight.ts";
+import { type Done as Submitted, sessionless } from "../node/requests/proposals.ts";
+import type { Tracer } from "../node/traces/tracer.ts";
+import type { WatchSpec } from "../node/watches/watch.ts";
 import type {
   Change,
   Entry,
@@ -16,23 +16,23 @@ import type {
   Range,
   RangeResult,
   Result,
-} from "../state-machine/index.js";
-import { isRootHidden } from "./auth/hidden-roots.js";
-import { type OperationCall, type OperationName, operationCalls } from "./calls.js";
-import { type ClusterNode, ClusterOperations } from "./cluster-operations.js";
-import { isProblem, type Problem } from "./errors.js";
-import { type Done, InFlightOperation, type Observers } from "./in-flight-operation.js";
-import { type KeptAlive, keepAlive } from "./leases/keep-alive.js";
-import { type LeaseState, leaseState } from "./leases/lease-state.js";
-import { findLeases, type LeasesPage } from "./leases/leases-page.js";
-import { remainingTimes } from "./leases/remaining-times.js";
-import { type RequestKind, RequestScheduler } from "./limits/request-scheduler.js";
-import { Mutations } from "./mutations.js";
-import type { Audit } from "./observers/audit.js";
-import { SMALL_MESSAGE_BYTES } from "./observers/load-bytes.js";
-import { LoadMeter } from "./observers/load-meter.js";
-import { OperationMeter } from "./observers/operation-meter.js";
-import type { RequestLog } from "./observers/request-log.js";
+} from "../state-machine/index.ts";
+import { isRootHidden } from "./auth/hidden-roots.ts";
+import { type OperationCall, type OperationName, operationCalls } from "./calls.ts";
+import { type ClusterNode, ClusterOperations } from "./cluster-operations.ts";
+import { isProblem, type Problem } from "./errors.ts";
+import { type Done, InFlightOperation, type Observers } from "./in-flight-operation.ts";
+import { type KeptAlive, keepAlive } from "./leases/keep-alive.ts";
+import { type LeaseState, leaseState } from "./leases/lease-state.ts";
+import { findLeases, type LeasesPage } from "./leases/leases-page.ts";
+import { remainingTimes } from "./leases/remaining-times.ts";
+import { type RequestKind, RequestScheduler } from "./limits/request-scheduler.ts";
+import { Mutations } from "./mutations.ts";
+import type { Audit } from "./observers/audit.ts";
+import { SMALL_MESSAGE_BYTES } from "./observers/load-bytes.ts";
+import { LoadMeter } from "./observers/load-meter.ts";
+import { OperationMeter } from "./observers/operation-meter.ts";
+import type { RequestLog } from "./observers/request-log.ts";
 import {
   isWrite,
   type LeaseRequest,
@@ -40,24 +40,24 @@ import {
   type MutationResults,
   type OperationRequest,
   type OpResult,
-} from "./operation-request.js";
-import type { Client, Origin } from "./origin.js";
-import { QuorumCheck } from "./quorum-check.js";
-import { type HistoryPage, historyBytes, historyPage } from "./reads/history-page.js";
-import type { UnpagedList } from "./reads/key-reads.js";
-import { type Freshness, KeyReads } from "./reads/key-reads.js";
-import { ReadPace } from "./reads/read-pace.js";
-import { type SubtreeStat, statSubtree } from "./reads/subtree-walk.js";
-import { endWithinMemory } from "./reads/within-memory.js";
-import type { ReceivedResults } from "./sessions/acknowledgements.js";
-import { type OutcomeQuery, queryOutcome } from "./sessions/outcome-query.js";
-import { SessionOpening, type SessionOpeningParts } from "./sessions/session-opening.js";
-import { StateReader } from "./state-reader.js";
-import { ClientWatches, type WatchNode, type WatchStream } from "./watches/client-watches.js";
-import { LockWaiters } from "./watches/lock-waiters.js";
-import { nextChange } from "./watches/next-change.js";
-import { replay } from "./watches/replay.js";
-import type { WatchAccess } from "./watches/watch-access.js";
+} from "./operation-request.ts";
+import type { Client, Origin } from "./origin.ts";
+import { QuorumCheck } from "./quorum-check.ts";
+import { type HistoryPage, historyBytes, historyPage } from "./reads/history-page.ts";
+import type { UnpagedList } from "./reads/key-reads.ts";
+import { type Freshness, KeyReads } from "./reads/key-reads.ts";
+import { ReadPace } from "./reads/read-pace.ts";
+import { type SubtreeStat, statSubtree } from "./reads/subtree-walk.ts";
+import { endWithinMemory } from "./reads/within-memory.ts";
+import type { ReceivedResults } from "./sessions/acknowledgements.ts";
+import { type OutcomeQuery, queryOutcome } from "./sessions/outcome-query.ts";
+import { SessionOpening, type SessionOpeningParts } from "./sessions/session-opening.ts";
+import { StateReader } from "./state-reader.ts";
+import { ClientWatches, type WatchNode, type WatchStream } from "./watches/client-watches.ts";
+import { LockWaiters } from "./watches/lock-waiters.ts";
+import { nextChange } from "./watches/next-change.ts";
+import { replay } from "./watches/replay.ts";
+import type { WatchAccess } from "./watches/watch-access.ts";
 
 /** The parts of a node that operations need. */
 export type OperatedNode = ClusterNode &

@@ -1,11 +1,11 @@
-import type { TraceParent } from "../node/traces/tracer.js";
-import type { Caller } from "./auth/callers.js";
-import { CallMemory, type PipelinePlace } from "./limits/call-memory.js";
-import type { Limiter } from "./limits/limiters.js";
-import type { MutationLimits } from "./limits/mutation-limits.js";
-import type { Reservation } from "./limits/response-memory.js";
-import { LoadSource } from "./load-source.js";
-import type { PresentedSecret } from "./session-secret.js";
+import type { TraceParent } from "../node/traces/tracer.ts";
+import type { Caller } from "./auth/callers.ts";
+import { CallMemory, type PipelinePlace } from "./limits/call-memory.ts";
+import type { Limiter } from "./limits/limiters.ts";
+import type { MutationLimits } from "./limits/mutation-limits.ts";
+import type { Reservation } from "./limits/response-memory.ts";
+import { LoadSource } from "./load-source.ts";
+import type { PresentedSecret } from "./session-secret.ts";
 
 /** Tracks the queued writes of a stream that supports backpressure. */
 export interface WriteBacklog {

@@ -1,13 +1,13 @@
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { bounds } from "../bounds.js";
-import { HeldHistory } from "../node/maintenance/held-history.js";
-import { type WeighedCommand, weight } from "../node/requests/command-weight.js";
-import { put, range, TestMachine, txn } from "../state-machine/machine.test-support.js";
-import { operationBounds } from "./bounds.js";
-import { unlimited } from "./limits/limiters.js";
-import { partialNode } from "./node.test-support.js";
-import { Operations } from "./operations.js";
-import { RequestClient } from "./origin.js";
+import { bounds } from "../bounds.ts";
+import { HeldHistory } from "../node/maintenance/held-history.ts";
+import { type WeighedCommand, weight } from "../node/requests/command-weight.ts";
+import { put, range, TestMachine, txn } from "../state-machine/machine.test-support.ts";
+import { operationBounds } from "./bounds.ts";
+import { unlimited } from "./limits/limiters.ts";
+import { partialNode } from "./node.test-support.ts";
+import { Operations } from "./operations.ts";
+import { RequestClient } from "./origin.ts";
 
 const client = new RequestClient({ user: "" }, "127.0.0.1:1", unlimited);
 

@@ -1,7 +1,7 @@
-import type { Key } from "../state-machine/index.js";
-import { operationBounds } from "./bounds.js";
-import { BYTE_KEYS, keyOfName, nameOfBytes } from "./byte-keys.js";
-import { RequestError } from "./errors.js";
+import type { Key } from "../state-machine/index.ts";
+import { operationBounds } from "./bounds.ts";
+import { BYTE_KEYS, keyOfName, nameOfBytes } from "./byte-keys.ts";
+import { RequestError } from "./errors.ts";
 
 /** The usual path, which is valid apart from its size: printable ASCII, and no segment begins with a dot. */
 const PLAIN_PATH = /^(?:\/[!-\-0-~][ -.0-~]*)+$/;

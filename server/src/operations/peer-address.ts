@@ -1,7 +1,7 @@
-import type { KnownMember } from "../node/members/member-list.js";
-import { parseListenAddress } from "../options/addresses.js";
-import { ConfigurationError } from "../options/configuration-error.js";
-import { RequestError } from "./errors.js";
+import type { KnownMember } from "../node/members/member-list.ts";
+import { parseListenAddress } from "../options/addresses.ts";
+import { ConfigurationError } from "../options/configuration-error.ts";
+import { RequestError } from "./errors.ts";
 
 /**
  * A member's current peer address. Its own record may be outdated, since the member updates it only if it

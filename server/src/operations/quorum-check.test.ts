@@ -1,9 +1,9 @@
 import { afterEach, expect, it, vi } from "vitest";
-import { noQuorum } from "../node/failure.js";
-import { Readiness } from "../node/readiness.js";
-import type { ReadCallback } from "../node/requests/reads.js";
-import { operationBounds } from "./bounds.js";
-import { QuorumCheck } from "./quorum-check.js";
+import { noQuorum } from "../node/failure.ts";
+import { Readiness } from "../node/readiness.ts";
+import type { ReadCallback } from "../node/requests/reads.ts";
+import { operationBounds } from "./bounds.ts";
+import { QuorumCheck } from "./quorum-check.ts";
 
 afterEach(() => void vi.useRealTimers());
 

@@ -1,8 +1,8 @@
-import { type Failure, noQuorum, stopping } from "../node/failure.js";
-import type { Node } from "../node/node.js";
-import { operationBounds } from "./bounds.js";
-import { errorOf } from "./errors.js";
-import type { Client } from "./origin.js";
+import { type Failure, noQuorum, stopping } from "../node/failure.ts";
+import type { Node } from "../node/node.ts";
+import { operationBounds } from "./bounds.ts";
+import { errorOf } from "./errors.ts";
+import type { Client } from "./origin.ts";
 
 /** Milliseconds for which a confirmation also serves later callers: a fifth of the SDK's ping timeout. */
 const SHARED_MS = 100;

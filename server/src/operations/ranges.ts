@@ -1,7 +1,7 @@
-import { type Key, type Range, subtreeEnd, subtreeStart } from "../state-machine/index.js";
-import { firstKey } from "./byte-keys.js";
-import { RequestError } from "./errors.js";
-import { shortPathOf } from "./path.js";
+import { type Key, type Range, subtreeEnd, subtreeStart } from "../state-machine/index.ts";
+import { firstKey } from "./byte-keys.ts";
+import { RequestError } from "./errors.ts";
+import { shortPathOf } from "./path.ts";
 
 /** Returns the range for a single key at `revision` (0 for the current revision). */
 export function keyRange(key: Key, revision = 0): Range {

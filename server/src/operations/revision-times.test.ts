@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { revisionAtTime, timelineOf } from "./revision-times.js";
+import { revisionAtTime, timelineOf } from "./revision-times.ts";
 
 function historyOf(revision, time, compactedRevision = 0) {
   const isRetained = (each) => each >= Math.max(1, compactedRevision) && each <= revision;

@@ -1,5 +1,5 @@
-import type { TimelineMark } from "@quorate/common/timeline";
-import type { StateView } from "./state-reader.js";
+import type { TimelineMark } from "#common/timeline";
+import type { StateView } from "./state-reader.ts";
 
 /**
  * The factor by which the distance from the current revision grows with each sample. A history of ten million

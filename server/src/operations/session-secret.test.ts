@@ -1,9 +1,9 @@
 import { createHash } from "node:crypto";
 import { expect, it } from "vitest";
-import { TestMachine } from "../state-machine/machine.test-support.js";
-import { keepAlive } from "./leases/keep-alive.js";
-import { unlimited } from "./limits/limiters.js";
-import { RequestClient } from "./origin.js";
+import { TestMachine } from "../state-machine/machine.test-support.ts";
+import { keepAlive } from "./leases/keep-alive.ts";
+import { unlimited } from "./limits/limiters.ts";
+import { RequestClient } from "./origin.ts";
 import {
   checkQuerySecret,
   checkSecret,
@@ -11,7 +11,7 @@ import {
   noSecret,
   type PresentedSecret,
   presentedSecret as shown,
-} from "./session-secret.js";
+} from "./session-secret.ts";
 
 const SECRET = "a secret";
 

@@ -1,7 +1,7 @@
-import type { Node } from "../node/node.js";
-import { hashOf } from "../node/tokens/new-token.js";
-import type { KeylessLease, LeaseId, StateMachine } from "../state-machine/index.js";
-import { type Problem, RequestError } from "./errors.js";
+import type { Node } from "../node/node.ts";
+import { hashOf } from "../node/tokens/new-token.ts";
+import type { KeylessLease, LeaseId, StateMachine } from "../state-machine/index.ts";
+import { type Problem, RequestError } from "./errors.ts";
 
 // Invariant: a session that was opened with a secret can be resumed, kept alive and queried only by callers
 // that present the secret. The session id is not enough, since lists and logs show it.

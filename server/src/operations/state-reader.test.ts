@@ -1,10 +1,10 @@
 import { expect, it } from "vitest";
-import { stopping } from "../node/failure.js";
-import { ApplyBarrier } from "../node/requests/apply-barrier.js";
-import { sessionless } from "../node/requests/proposals.js";
-import type { ReadCallback } from "../node/requests/reads.js";
-import { put, TestMachine } from "../state-machine/machine.test-support.js";
-import { StateReader } from "./state-reader.js";
+import { stopping } from "../node/failure.ts";
+import { ApplyBarrier } from "../node/requests/apply-barrier.ts";
+import { sessionless } from "../node/requests/proposals.ts";
+import type { ReadCallback } from "../node/requests/reads.ts";
+import { put, TestMachine } from "../state-machine/machine.test-support.ts";
+import { StateReader } from "./state-reader.ts";
 
 /** Creates a node that has partly applied an entry with 100 puts. */
 function halfApplied() {

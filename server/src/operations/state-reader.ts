@@ -1,5 +1,5 @@
-import { bounds } from "../bounds.js";
-import type { Node } from "../node/node.js";
+import { bounds } from "../bounds.ts";
+import type { Node } from "../node/node.ts";
 import {
   type Auth,
   type ClientInfo,
@@ -8,10 +8,10 @@ import {
   type Key,
   type LeaseId,
   type StateMachine,
-} from "../state-machine/index.js";
-import { errorOf } from "./errors.js";
-import { checkStatus } from "./leases/lease-visibility.js";
-import { type RequestLimits, requestLimitsOf } from "./limits/mutation-limits.js";
+} from "../state-machine/index.ts";
+import { errorOf } from "./errors.ts";
+import { checkStatus } from "./leases/lease-visibility.ts";
+import { type RequestLimits, requestLimitsOf } from "./limits/mutation-limits.ts";
 
 /**
  * The state between two log entries. A view is valid only during the callback that receives it, and throws

@@ -1,11 +1,11 @@
 import { beforeAll, expect, it, vi } from "vitest";
-import { decodeBatch, encodeBatch } from "../codec/command-codec.js";
-import { withCurrentRules } from "../codec/command-format.js";
-import { sessionless } from "../node/requests/proposals.js";
-import { finish, omitsValues, type Relation, type Result, type Txn } from "../state-machine/index.js";
-import { compareValue, del, put, range, TestMachine, txn } from "../state-machine/machine.test-support.js";
-import { evaluateTxn } from "./reads/txn-read.js";
-import { readUnpagedInSteps } from "./reads/unpaged-read.js";
+import { decodeBatch, encodeBatch } from "../codec/command-codec.ts";
+import { withCurrentRules } from "../codec/command-format.ts";
+import { sessionless } from "../node/requests/proposals.ts";
+import { finish, omitsValues, type Relation, type Result, type Txn } from "../state-machine/index.ts";
+import { compareValue, del, put, range, TestMachine, txn } from "../state-machine/machine.test-support.ts";
+import { evaluateTxn } from "./reads/txn-read.ts";
+import { readUnpagedInSteps } from "./reads/unpaged-read.ts";
 
 const MIB = 2 ** 20;
 const keys = Array.from({ length: 65 }, (_, key) => `/k/${key}`);

@@ -1,6 +1,6 @@
-import { formatAddress, type HostAndPort, hostAndPort } from "@quorate/common/address";
-import { isMemberName } from "@quorate/common/member-name";
-import { ConfigurationError } from "./configuration-error.js";
+import { formatAddress, type HostAndPort, hostAndPort } from "#common/address";
+import { isMemberName } from "#common/member-name";
+import { ConfigurationError } from "./configuration-error.ts";
 
 /** A member as specified on the command line. */
 export interface MemberAddress {

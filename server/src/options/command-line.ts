@@ -1,7 +1,7 @@
 import yargsParser from "yargs-parser";
-import { ConfigurationError } from "./configuration-error.js";
-import { unknownOption } from "./configuration-file.js";
-import type { Option } from "./option.js";
+import { ConfigurationError } from "./configuration-error.ts";
+import { unknownOption } from "./configuration-file.ts";
+import type { Option } from "./option.ts";
 
 /**
  * Returns the raw option values from the command line, including `config`. For `--help` and `--version`,
@@ -38,7 +38,7 @@ export async function readFlags(
   const wantsHelp = help === true || words.at(-1) === "help";
   // Load the rest of yargs only when needed: it takes a fifth of the startup time.
   if (wantsHelp || version === true) {
-    (await import("./help.js")).printAndExit(wantsHelp ? "--help" : "--version", options);
+    (await import("./help.ts")).printAndExit(wantsHelp ? "--help" : "--version", options);
   }
   if (error !== null) reject(error.message);
   if (words.length > 0) reject(`"${words[0]}" is an unexpected argument: values must follow an option`);

@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
-import { nearest } from "@quorate/common/nearest";
-import { decodeTextFile } from "@quorate/common/text-encoding";
 import { parse } from "yaml";
-import { ConfigurationError } from "./configuration-error.js";
-import { foreignOptions } from "./foreign-options.js";
+import { nearest } from "#common/nearest";
+import { decodeTextFile } from "#common/text-encoding";
+import { ConfigurationError } from "./configuration-error.ts";
+import { foreignOptions } from "./foreign-options.ts";
 
 /** Returns the error message for an unknown option, suggesting the closest match. */
 export function unknownOption(given: string, known: readonly string[]): string {

@@ -1,6 +1,6 @@
 import yargs from "yargs";
-import { VERSION } from "../version.js";
-import type { Option } from "./option.js";
+import { VERSION } from "../version.ts";
+import type { Option } from "./option.ts";
 
 /** Not declared as yargs examples, because yargs interleaves their descriptions with multi-line commands. */
 const examples = `Examples:

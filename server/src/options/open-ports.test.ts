@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { checkOpenCluster } from "./open-ports.js";
-import { readOptions } from "./read-options.js";
+import { checkOpenCluster } from "./open-ports.ts";
+import { readOptions } from "./read-options.ts";
 
 const read = (flags, env = {}) => readOptions(["--name", "n1", ...flags], env);
 const openPeerPort = ["--peer-listen", "0.0.0.0:7401"];

@@ -1,6 +1,6 @@
-import { formatAddress, type HostAndPort } from "@quorate/common/address";
-import { isLoopbackHost } from "@quorate/common/loopback";
-import { ConfigurationError } from "./configuration-error.js";
+import { formatAddress, type HostAndPort } from "#common/address";
+import { isLoopbackHost } from "#common/loopback";
+import { ConfigurationError } from "./configuration-error.ts";
 
 /** The options that decide whether strangers can get in. */
 interface PortOptions {

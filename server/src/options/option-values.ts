@@ -1,6 +1,6 @@
-import { ConfigurationError } from "./configuration-error.js";
-import { type Option, optionName } from "./option.js";
-import { type OperatorOptions, optionDefinitions } from "./server-options.js";
+import { ConfigurationError } from "./configuration-error.ts";
+import { type Option, optionName } from "./option.ts";
+import { type OperatorOptions, optionDefinitions } from "./server-options.ts";
 
 /** The raw value of an option, and its source. */
 export interface Given {

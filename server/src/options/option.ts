@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { homedir } from "node:os";
-import { parseDuration, parseSize } from "@quorate/common/units";
-import { ConfigurationError } from "./configuration-error.js";
+import { parseDuration, parseSize } from "#common/units";
+import { ConfigurationError } from "./configuration-error.ts";
 
 /** A default that is derived from other options or from the environment. */
 export interface DerivedDefault {

@@ -2,9 +2,9 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { homedir, tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { foreignOptions } from "./foreign-options.js";
-import { readOptions } from "./read-options.js";
-import { misspeltVariables } from "./warnings.js";
+import { foreignOptions } from "./foreign-options.ts";
+import { readOptions } from "./read-options.ts";
+import { misspeltVariables } from "./warnings.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-options-"));
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -1,12 +1,12 @@
 import { existsSync } from "node:fs";
 import { dirname, resolve } from "node:path";
-import { CONFIG_DIR, DATA_DIR, expandPlaceholder } from "@quorate/common/path-placeholders";
-import { readFlags } from "./command-line.js";
-import { readConfigurationFile } from "./configuration-file.js";
-import { environmentVariable } from "./option.js";
-import { type Given, optionsByName, optionValues } from "./option-values.js";
-import { checkTogether, type OperatorOptions, type ServerOptions } from "./server-options.js";
-import { misspeltVariables, unlikelyValues } from "./warnings.js";
+import { CONFIG_DIR, DATA_DIR, expandPlaceholder } from "#common/path-placeholders";
+import { readFlags } from "./command-line.ts";
+import { readConfigurationFile } from "./configuration-file.ts";
+import { environmentVariable } from "./option.ts";
+import { type Given, optionsByName, optionValues } from "./option-values.ts";
+import { checkTogether, type OperatorOptions, type ServerOptions } from "./server-options.ts";
+import { misspeltVariables, unlikelyValues } from "./warnings.ts";
 
 /**
  * Strips the quotes, spaces and Windows line endings that environment files often leave in values. Otherwise

@@ -1,14 +1,14 @@
 import { join } from "node:path";
-import { isMemberName, MEMBER_NAME_FORM } from "@quorate/common/member-name";
+import { isMemberName, MEMBER_NAME_FORM } from "#common/member-name";
 import {
   dialledAddress,
   parseHost,
   parseInitialCluster,
   parseJoin,
   parseListenAddress,
-} from "./addresses.js";
-import { ConfigurationError } from "./configuration-error.js";
-import { checkPeerPort } from "./open-ports.js";
+} from "./addresses.ts";
+import { ConfigurationError } from "./configuration-error.ts";
+import { checkPeerPort } from "./open-ports.ts";
 import {
   choice,
   type DerivedDefault,
@@ -19,7 +19,7 @@ import {
   structured,
   text,
   toggle,
-} from "./option.js";
+} from "./option.ts";
 
 export const logLevels = ["trace", "debug", "info", "warn", "error", "fatal", "silent"] as const;
 export type LogLevel = (typeof logLevels)[number];

@@ -1,7 +1,7 @@
 import { resolve } from "node:path";
-import { nearest } from "@quorate/common/nearest";
-import { environmentVariable } from "./option.js";
-import { type Given, optionsByName } from "./option-values.js";
+import { nearest } from "#common/nearest";
+import { environmentVariable } from "./option.ts";
+import { type Given, optionsByName } from "./option-values.ts";
 
 /**
  * Returns warnings about environment variables that look like misspelt server options. Other variables with

@@ -3,8 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import pino from "pino";
 import { expect, it, onTestFinished } from "vitest";
-import { CertificateFiles } from "./certificate-files.js";
-import { between, one } from "./revoked.test-support.js";
+import { CertificateFiles } from "./certificate-files.ts";
+import { between, one } from "./revoked.test-support.ts";
 
 it("warns about another CA's revocation list, at startup and on reload", async () => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-certificate-files-"));

@@ -6,13 +6,13 @@ import {
   type SecureContextOptions,
   type SecureVersion,
 } from "node:tls";
-import { authorityExpiry, certificatesOf, expiryOf } from "@quorate/common/certificate-expiry";
-import { type PemKind, pemOf } from "@quorate/common/pem";
 import type { Logger } from "pino";
-import { bounds } from "../bounds.js";
-import { ConfigurationError, NotThereYet } from "../options/configuration-error.js";
-import { portBounds } from "./bounds.js";
-import { RevocationLists } from "./revocation-lists.js";
+import { authorityExpiry, certificatesOf, expiryOf } from "#common/certificate-expiry";
+import { type PemKind, pemOf } from "#common/pem";
+import { bounds } from "../bounds.ts";
+import { ConfigurationError, NotThereYet } from "../options/configuration-error.ts";
+import { portBounds } from "./bounds.ts";
+import { RevocationLists } from "./revocation-lists.ts";
 
 /** The files of a port: its certificate, its key, the CAs that it trusts, and their revocation lists. */
 type PemFile = "cert" | "key" | "ca" | "crl";

@@ -3,9 +3,9 @@ import { connect } from "node:http2";
 import { type AddressInfo, createServer } from "node:net";
 import { Server } from "@grpc/grpc-js";
 import { expect, it, vi } from "vitest";
-import { releaseWhenClosed } from "./closed-streams.js";
-import { portConnections } from "./port-connections.js";
-import { eachSession } from "./sessions.js";
+import { releaseWhenClosed } from "./closed-streams.ts";
+import { portConnections } from "./port-connections.ts";
+import { eachSession } from "./sessions.ts";
 
 it("a closed stream drops its listeners after they have all seen it close, and ignores late errors", () => {
   const stream = new EventEmitter();

@@ -1,8 +1,8 @@
 import { createServer, type Server, Socket } from "node:net";
 import pino from "pino";
 import { expect, it } from "vitest";
-import { portBounds } from "./bounds.js";
-import { ConnectionBounds } from "./connection-bounds.js";
+import { portBounds } from "./bounds.ts";
+import { ConnectionBounds } from "./connection-bounds.ts";
 
 const logger = pino({ level: "silent" });
 

@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import type { Server, Socket } from "node:net";
 import type { Logger } from "pino";
-import { networkOf } from "../options/addresses.js";
-import { portBounds } from "./bounds.js";
+import { networkOf } from "../options/addresses.ts";
+import { portBounds } from "./bounds.ts";
 
 /** The ports of a node. */
 export type PortName = keyof typeof portBounds.connectionsShares;

@@ -3,10 +3,10 @@ import { Socket } from "node:net";
 import { TLSSocket } from "node:tls";
 import { pino } from "pino";
 import { expect, it, vi } from "vitest";
-import { eventuallyPasses } from "../../../test/eventually.js";
-import { Connections } from "./connections.js";
-import { RevocationLists } from "./revocation-lists.js";
-import { one } from "./revoked.test-support.js";
+import { eventuallyPasses } from "../../../test/eventually.ts";
+import { Connections } from "./connections.ts";
+import { RevocationLists } from "./revocation-lists.ts";
+import { one } from "./revoked.test-support.ts";
 
 it("reads each connection's certificate once, and only when a list revokes something", async () => {
   const connections = new Connections(pino({ level: "silent" }));

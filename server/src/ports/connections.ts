@@ -1,7 +1,7 @@
 import type { TLSSocket } from "node:tls";
 import type { Logger } from "pino";
-import type { RevocationLists } from "./revocation-lists.js";
-import { revokedCertificateOf } from "./revoked-peer.js";
+import type { RevocationLists } from "./revocation-lists.ts";
+import { revokedCertificateOf } from "./revoked-peer.ts";
 
 /** Maximum number of revoked serial numbers remembered to suppress duplicate warnings. */
 const LOGGED_SERIALS_MAX = 1_000;

@@ -1,7 +1,7 @@
 import { createSecureContext, TLSSocket } from "node:tls";
 import { ChannelCredentials, type VerifyOptions } from "@grpc/grpc-js";
-import type { CertificateFiles } from "./certificate-files.js";
-import type { Connections } from "./connections.js";
+import type { CertificateFiles } from "./certificate-files.ts";
+import type { Connections } from "./connections.ts";
 
 type Connector = ReturnType<ChannelCredentials["_createSecureConnector"]>;
 

@@ -3,10 +3,10 @@ import { type AddressInfo, connect, createServer } from "node:net";
 import { PassThrough } from "node:stream";
 import { connect as connectTls, createServer as createTlsServer } from "node:tls";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { eventually } from "../../../test/eventually.js";
-import { portBounds } from "./bounds.js";
-import { HandshakeQueue } from "./handshake-queue.js";
-import { local } from "./revoked.test-support.js";
+import { eventually } from "../../../test/eventually.ts";
+import { portBounds } from "./bounds.ts";
+import { HandshakeQueue } from "./handshake-queue.ts";
+import { local } from "./revoked.test-support.ts";
 
 /** A TLS port at which each ClientHello blocks the event loop for `helloMs`. */
 async function slowPort(helloMs: number) {

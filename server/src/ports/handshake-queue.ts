@@ -1,5 +1,5 @@
 import type { Socket } from "node:net";
-import { portBounds } from "./bounds.js";
+import { portBounds } from "./bounds.ts";
 
 /**
  * Decides when the TLS handshakes of clients begin. They run on the event loop, so a fleet that reconnects

@@ -1,7 +1,7 @@
 import { lookup } from "node:dns/promises";
 import { once } from "node:events";
 import type { Server } from "node:net";
-import { portBounds } from "./bounds.js";
+import { portBounds } from "./bounds.ts";
 
 /**
  * Listens on every address that the host resolves to. Rejects only if all of them fail, because a name such

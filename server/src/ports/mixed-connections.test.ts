@@ -3,9 +3,9 @@ import { createServer as createHttp } from "node:http";
 import { connect as connectHttp2, createServer as createHttp2, type Http2Server } from "node:http2";
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { ACKNOWLEDGED, frameTypes, PREFACE, parseFrames } from "./authority/frames.js";
-import { setClientAddress } from "./authority/repaired-connection.js";
-import { MixedConnections } from "./mixed-connections.js";
+import { ACKNOWLEDGED, frameTypes, PREFACE, parseFrames } from "./authority/frames.ts";
+import { setClientAddress } from "./authority/repaired-connection.ts";
+import { MixedConnections } from "./mixed-connections.ts";
 
 let http2: Http2Server;
 let mixed: MixedConnections;

@@ -1,10 +1,10 @@
 import type { Server as HttpServer } from "node:http";
 import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
-import { destroyWhenStalled } from "../transport/stall-timeout.js";
-import { awaitRequest } from "./authority/first-request.js";
-import { PREFACE } from "./authority/frames.js";
-import { portBounds } from "./bounds.js";
+import { destroyWhenStalled } from "../transport/stall-timeout.ts";
+import { awaitRequest } from "./authority/first-request.ts";
+import { PREFACE } from "./authority/frames.ts";
+import { portBounds } from "./bounds.ts";
 
 /**
  * Routes connections by their first bytes: HTTP/2 to `grpc`, anything else to `http`. This lets one port

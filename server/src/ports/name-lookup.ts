@@ -1,7 +1,7 @@
 import dns from "node:dns";
 import { isIP } from "node:net";
-import { hostOf } from "@quorate/common/address";
-import type { Lookup } from "../transport/dialling.js";
+import { hostOf } from "#common/address";
+import type { Lookup } from "../transport/dialling.ts";
 
 /** Resolves the host of an address with the system's resolver; undefined for an IP address. */
 export function lookupOf(address: string): Lookup | undefined {

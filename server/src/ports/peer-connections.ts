@@ -1,6 +1,6 @@
 import type { Socket } from "node:net";
-import { PREFACE } from "../transport/frames/frames.js";
-import { portBounds } from "./bounds.js";
+import { PREFACE } from "../transport/frames/frames.ts";
+import { portBounds } from "./bounds.ts";
 
 /**
  * Routes peer connections by their first byte: the framed protocol to `frames`, anything else to `grpc`. A

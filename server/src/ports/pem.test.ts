@@ -1,7 +1,7 @@
 import { generateKeyPairSync, X509Certificate } from "node:crypto";
-import { pemOf } from "@quorate/common/pem";
 import { expect, it } from "vitest";
-import { one, two } from "./revoked.test-support.js";
+import { pemOf } from "#common/pem";
+import { one, two } from "./revoked.test-support.ts";
 
 const der = (pem: string): Buffer => Buffer.from(pem.replace(/-----[^-]+-----/g, ""), "base64");
 const { privateKey } = generateKeyPairSync("ed25519", {

@@ -1,12 +1,12 @@
 import { connect, createServer, type Server as NetServer } from "node:net";
 import type { Server } from "@grpc/grpc-js";
-import { hostAndPort } from "@quorate/common/address";
-import { type Dialling, plainDialling } from "../transport/dialling.js";
-import type { ExtraProtocol, Port } from "../transport/port.js";
-import type { ConnectionBounds, GrpcPortName } from "./connection-bounds.js";
-import { listenAt } from "./listening.js";
-import { lookupOf } from "./name-lookup.js";
-import { type PortConnections, portConnections } from "./port-connections.js";
+import { hostAndPort } from "#common/address";
+import { type Dialling, plainDialling } from "../transport/dialling.ts";
+import type { ExtraProtocol, Port } from "../transport/port.ts";
+import type { ConnectionBounds, GrpcPortName } from "./connection-bounds.ts";
+import { listenAt } from "./listening.ts";
+import { lookupOf } from "./name-lookup.ts";
+import { type PortConnections, portConnections } from "./port-connections.ts";
 
 /** A port without TLS. */
 export class PlainPort implements Port {

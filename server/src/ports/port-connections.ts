@@ -1,16 +1,16 @@
 import type { Socket } from "node:net";
 import { type Server, ServerCredentials } from "@grpc/grpc-js";
-import { destroyWhenDead } from "../transport/dead-connections.js";
-import type { ExtraProtocol } from "../transport/port.js";
-import { destroyWhenStalled } from "../transport/stall-timeout.js";
-import { setClientAddress } from "./authority/repaired-connection.js";
-import { portBounds } from "./bounds.js";
-import { releaseWhenClosed } from "./closed-streams.js";
-import type { GrpcPortName } from "./connection-bounds.js";
-import { MixedConnections } from "./mixed-connections.js";
-import { PeerConnections } from "./peer-connections.js";
-import { eachSession } from "./sessions.js";
-import { Windows } from "./windows.js";
+import { destroyWhenDead } from "../transport/dead-connections.ts";
+import type { ExtraProtocol } from "../transport/port.ts";
+import { destroyWhenStalled } from "../transport/stall-timeout.ts";
+import { setClientAddress } from "./authority/repaired-connection.ts";
+import { portBounds } from "./bounds.ts";
+import { releaseWhenClosed } from "./closed-streams.ts";
+import type { GrpcPortName } from "./connection-bounds.ts";
+import { MixedConnections } from "./mixed-connections.ts";
+import { PeerConnections } from "./peer-connections.ts";
+import { eachSession } from "./sessions.ts";
+import { Windows } from "./windows.ts";
 
 /** Receives a port's connections, after the TLS handshake if TLS is enabled. */
 export interface PortConnections {

@@ -1,14 +1,14 @@
 import type { Server as NetServer } from "node:net";
 import type { PeerCertificate, SecureVersion } from "node:tls";
 import type { Logger } from "pino";
-import { ConfigurationError } from "../options/configuration-error.js";
-import type { ServerOptions } from "../options/server-options.js";
-import type { Port } from "../transport/port.js";
-import { CertificateFiles, type CertificatePaths, type FilesCondition } from "./certificate-files.js";
-import { ConnectionBounds, type GrpcPortName } from "./connection-bounds.js";
-import { PlainPort } from "./plain-port.js";
-import { SecureHttp } from "./secure-http.js";
-import { SecurePort } from "./secure-port.js";
+import { ConfigurationError } from "../options/configuration-error.ts";
+import type { ServerOptions } from "../options/server-options.ts";
+import type { Port } from "../transport/port.ts";
+import { CertificateFiles, type CertificatePaths, type FilesCondition } from "./certificate-files.ts";
+import { ConnectionBounds, type GrpcPortName } from "./connection-bounds.ts";
+import { PlainPort } from "./plain-port.ts";
+import { SecureHttp } from "./secure-http.ts";
+import { SecurePort } from "./secure-port.ts";
 
 /** The ports of a node, with TLS where certificates are given. */
 export interface Ports {

@@ -1,8 +1,8 @@
 import { X509Certificate } from "node:crypto";
 import { expect, it } from "vitest";
-import { portBounds } from "./bounds.js";
-import { RevocationLists } from "./revocation-lists.js";
-import { between, namesakes, one, two } from "./revoked.test-support.js";
+import { portBounds } from "./bounds.ts";
+import { RevocationLists } from "./revocation-lists.ts";
+import { between, namesakes, one, two } from "./revoked.test-support.ts";
 
 const certificate = (pem: string): X509Certificate => new X509Certificate(pem);
 

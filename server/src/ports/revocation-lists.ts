@@ -1,7 +1,7 @@
 import type { X509Certificate } from "node:crypto";
 import { createSecureContext } from "node:tls";
-import { type DerValue, derTag, readDerValues } from "@quorate/common/der";
-import { portBounds } from "./bounds.js";
+import { type DerValue, derTag, readDerValues } from "#common/der";
+import { portBounds } from "./bounds.ts";
 
 const noValue: DerValue = { tag: 0, content: new Uint8Array(), encoded: new Uint8Array() };
 

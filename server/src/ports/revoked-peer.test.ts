@@ -3,9 +3,9 @@ import { once } from "node:events";
 import type { AddressInfo } from "node:net";
 import { connect, createServer, type TLSSocket } from "node:tls";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { RevocationLists } from "./revocation-lists.js";
-import { between, one } from "./revoked.test-support.js";
-import { revokedCertificateOf } from "./revoked-peer.js";
+import { RevocationLists } from "./revocation-lists.ts";
+import { between, one } from "./revoked.test-support.ts";
+import { revokedCertificateOf } from "./revoked-peer.ts";
 
 const [root, signer] = [between.authority, between.signer].map((pem) => new X509Certificate(pem));
 

@@ -1,6 +1,6 @@
 import { X509Certificate } from "node:crypto";
 import type { TLSSocket } from "node:tls";
-import type { RevocationLists } from "./revocation-lists.js";
+import type { RevocationLists } from "./revocation-lists.ts";
 
 /** The other side's certificate without its issuers. Parsing it is slow. */
 const leaves = new WeakMap<TLSSocket, X509Certificate | undefined>();

@@ -7,9 +7,9 @@ import { text } from "node:stream/consumers";
 import { TLSSocket } from "node:tls";
 import pino from "pino";
 import { expect, it } from "vitest";
-import { CertificateFiles } from "./certificate-files.js";
-import { between } from "./revoked.test-support.js";
-import { SecureHttp } from "./secure-http.js";
+import { CertificateFiles } from "./certificate-files.ts";
+import { between } from "./revoked.test-support.ts";
+import { SecureHttp } from "./secure-http.ts";
 
 it("never trusts a client certificate from a revoked CA, across repeated requests and connections", async () => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-http-"));

@@ -1,9 +1,9 @@
 import type { RequestListener, Server, ServerOptions } from "node:http";
 import { createServer } from "node:https";
 import { TLSSocket } from "node:tls";
-import { portBounds } from "./bounds.js";
-import type { CertificateFiles } from "./certificate-files.js";
-import { revokedCertificateOf } from "./revoked-peer.js";
+import { portBounds } from "./bounds.ts";
+import type { CertificateFiles } from "./certificate-files.ts";
+import { revokedCertificateOf } from "./revoked-peer.ts";
 
 /**
  * The HTTP port with TLS. Clients such as health probes may connect without a certificate; `trusts` reports

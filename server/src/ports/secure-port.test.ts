@@ -6,10 +6,10 @@ import { join } from "node:path";
 import { createServer } from "node:tls";
 import { pino } from "pino";
 import { expect, it, onTestFinished } from "vitest";
-import { CertificateFiles } from "./certificate-files.js";
-import { ConnectionBounds } from "./connection-bounds.js";
-import { between, local } from "./revoked.test-support.js";
-import { SecurePort } from "./secure-port.js";
+import { CertificateFiles } from "./certificate-files.ts";
+import { ConnectionBounds } from "./connection-bounds.ts";
+import { between, local } from "./revoked.test-support.ts";
+import { SecurePort } from "./secure-port.ts";
 
 const logger = pino({ enabled: false });
 

@@ -1,20 +1,20 @@
 import { createServer as createTcpServer, isIP, type Server as TcpServer } from "node:net";
 import { connect, createServer, type TLSSocket, type TlsOptions, type Server as TlsServer } from "node:tls";
 import type { Server } from "@grpc/grpc-js";
-import { type HostAndPort, hostAndPort, hostOf } from "@quorate/common/address";
-import { expectedServer } from "@quorate/proto";
 import type { Logger } from "pino";
-import type { Dialling } from "../transport/dialling.js";
-import type { ExtraProtocol, Port } from "../transport/port.js";
-import { portBounds } from "./bounds.js";
-import type { CertificateFiles } from "./certificate-files.js";
-import type { ConnectionBounds, GrpcPortName } from "./connection-bounds.js";
-import { Connections } from "./connections.js";
-import { DiallingCredentials } from "./dialling-credentials.js";
-import { HandshakeQueue } from "./handshake-queue.js";
-import { listenAt } from "./listening.js";
-import { lookupOf } from "./name-lookup.js";
-import { type PortConnections, portConnections } from "./port-connections.js";
+import { type HostAndPort, hostAndPort, hostOf } from "#common/address";
+import { expectedServer } from "#proto";
+import type { Dialling } from "../transport/dialling.ts";
+import type { ExtraProtocol, Port } from "../transport/port.ts";
+import { portBounds } from "./bounds.ts";
+import type { CertificateFiles } from "./certificate-files.ts";
+import type { ConnectionBounds, GrpcPortName } from "./connection-bounds.ts";
+import { Connections } from "./connections.ts";
+import { DiallingCredentials } from "./dialling-credentials.ts";
+import { HandshakeQueue } from "./handshake-queue.ts";
+import { listenAt } from "./listening.ts";
+import { lookupOf } from "./name-lookup.ts";
+import { type PortConnections, portConnections } from "./port-connections.ts";
 
 /** Milliseconds between warnings about expired callers, which dial several times a second. */
 const WARNING_INTERVAL_MS = 60_000;

@@ -1,10 +1,10 @@
 import { once } from "node:events";
 import type { Server as HttpServer } from "node:http";
 import type { Server as GrpcServer } from "@grpc/grpc-js";
-import type { HostAndPort } from "@quorate/common/address";
-import { bounds } from "../bounds.js";
-import { type ConfigurationError, NotThereYet } from "../options/configuration-error.js";
-import type { ExtraProtocol, Port } from "../transport/port.js";
+import type { HostAndPort } from "#common/address";
+import { bounds } from "../bounds.ts";
+import { type ConfigurationError, NotThereYet } from "../options/configuration-error.ts";
+import type { ExtraProtocol, Port } from "../transport/port.ts";
 
 /** @throws NotThereYet if it cannot listen. `flag` names the option that sets the address. */
 export async function listenGrpc(

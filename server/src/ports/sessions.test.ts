@@ -1,6 +1,6 @@
 import { Server, ServerCredentials } from "@grpc/grpc-js";
 import { expect, it } from "vitest";
-import { eachSession } from "./sessions.js";
+import { eachSession } from "./sessions.ts";
 
 it.each([
   ["is gone", undefined],

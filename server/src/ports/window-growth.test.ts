@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { type ClientHttp2Session, connect, createServer } from "node:http2";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { Windows } from "./windows.js";
+import { Windows } from "./windows.ts";
 
 const KIB = 1_024;
 

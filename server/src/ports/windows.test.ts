@@ -3,9 +3,9 @@ import { connect } from "node:http2";
 import { Server } from "@grpc/grpc-js";
 import { pino } from "pino";
 import { afterEach, expect, it } from "vitest";
-import { unusedPort } from "../../../test/free-ports.js";
-import { ConnectionBounds } from "./connection-bounds.js";
-import { PlainPort } from "./plain-port.js";
+import { unusedPort } from "../../../test/free-ports.ts";
+import { ConnectionBounds } from "./connection-bounds.ts";
+import { PlainPort } from "./plain-port.ts";
 
 const server = new Server();
 afterEach(() => server.forceShutdown());

@@ -1,5 +1,5 @@
 import type { ServerHttp2Session } from "node:http2";
-import { portBounds } from "./bounds.js";
+import { portBounds } from "./bounds.ts";
 
 /** Milliseconds between samples of the received bytes. The samples of one second are kept. */
 const SAMPLE_MS = 100;

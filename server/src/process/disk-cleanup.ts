@@ -3,12 +3,12 @@ import { readdir, rm, stat } from "node:fs/promises";
 import { dirname, join, relative, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Logger } from "pino";
-import { BackupFolder } from "../backup/backup-folder.js";
-import { recoveryBytes } from "../node/maintenance/disk-space.js";
-import { rotatedFiles } from "../observability/audit-log.js";
-import type { ServerOptions } from "../options/server-options.js";
-import { COPY_FILES } from "../storage/data-directory.js";
-import { freeBytesOf } from "../storage/free-space.js";
+import { BackupFolder } from "../backup/backup-folder.ts";
+import { recoveryBytes } from "../node/maintenance/disk-space.ts";
+import { rotatedFiles } from "../observability/audit-log.ts";
+import type { ServerOptions } from "../options/server-options.ts";
+import { COPY_FILES } from "../storage/data-directory.ts";
+import { freeBytesOf } from "../storage/free-space.ts";
 
 /** Bytes to keep free for the node's own files, which grow in steps, and also between two checks. */
 const HEADROOM_BYTES = 67_108_864;

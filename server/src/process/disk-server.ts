@@ -1,5 +1,5 @@
-import { diskStorage } from "../storage/disk-storage.js";
-import { runServer } from "./server-process.js";
+import { diskStorage } from "../storage/disk-storage.ts";
+import { runServer } from "./server-process.ts";
 
 /** Resolves when the server with persistent storage has started. */
 export const started: Promise<void> = runServer(diskStorage);

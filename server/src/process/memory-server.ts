@@ -1,5 +1,5 @@
-import { memoryStorage } from "../storage/memory-storage.js";
-import { runServer } from "./server-process.js";
+import { memoryStorage } from "../storage/memory-storage.ts";
+import { runServer } from "./server-process.ts";
 
 // The server with in-memory state, which needs no native code.
 void runServer(memoryStorage);

@@ -1,32 +1,32 @@
 import { accessSync, closeSync, constants, existsSync, openSync, statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { isatty } from "node:tty";
-import { readableSecrets } from "@quorate/common/readable-secrets";
 import type { Logger } from "pino";
-import { directoryProblem } from "../checklist/directory-problem.js";
-import { recoveryBytes } from "../node/maintenance/disk-space.js";
-import { MemberRemoved } from "../node/members/member-removed.js";
-import { AuditLog, auditLogBounds } from "../observability/audit-log.js";
-import { LiveHeap } from "../observability/live-heap.js";
-import { LogLevels } from "../observability/log-levels.js";
-import { stderrOutput } from "../observability/log-output.js";
-import { createLogger } from "../observability/logger.js";
-import { MemberNames } from "../observability/member-names.js";
-import { tracesWanted } from "../observability/traces-wanted.js";
-import type { Tracing } from "../observability/tracing.js";
-import { TurnMeter } from "../observability/turn-meter.js";
-import { youngGenerationBytes } from "../observability/young-generation.js";
-import type { Issuer } from "../operations/auth/callers.js";
-import { ConfigurationError, NotThereYet } from "../options/configuration-error.js";
-import { readOptions } from "../options/read-options.js";
-import type { ServerOptions } from "../options/server-options.js";
-import { type RunningServer, type ServerExtras, startServer } from "../server.js";
-import { CorruptData, SqliteMissing, UnsupportedPlatform, UnusableDataDirectory } from "../storage/errors.js";
-import { freeBytesOf } from "../storage/free-space.js";
-import type { NodeStorage } from "../storage/node-storage.js";
-import { SystemFailure } from "../storage/system-failure.js";
-import { VERSION } from "../version.js";
-import { DiskCleanup } from "./disk-cleanup.js";
+import { readableSecrets } from "#common/readable-secrets";
+import { directoryProblem } from "../checklist/directory-problem.ts";
+import { recoveryBytes } from "../node/maintenance/disk-space.ts";
+import { MemberRemoved } from "../node/members/member-removed.ts";
+import { AuditLog, auditLogBounds } from "../observability/audit-log.ts";
+import { LiveHeap } from "../observability/live-heap.ts";
+import { LogLevels } from "../observability/log-levels.ts";
+import { stderrOutput } from "../observability/log-output.ts";
+import { createLogger } from "../observability/logger.ts";
+import { MemberNames } from "../observability/member-names.ts";
+import { tracesWanted } from "../observability/traces-wanted.ts";
+import type { Tracing } from "../observability/tracing.ts";
+import { TurnMeter } from "../observability/turn-meter.ts";
+import { youngGenerationBytes } from "../observability/young-generation.ts";
+import type { Issuer } from "../operations/auth/callers.ts";
+import { ConfigurationError, NotThereYet } from "../options/configuration-error.ts";
+import { readOptions } from "../options/read-options.ts";
+import type { ServerOptions } from "../options/server-options.ts";
+import { type RunningServer, type ServerExtras, startServer } from "../server.ts";
+import { CorruptData, SqliteMissing, UnsupportedPlatform, UnusableDataDirectory } from "../storage/errors.ts";
+import { freeBytesOf } from "../storage/free-space.ts";
+import type { NodeStorage } from "../storage/node-storage.ts";
+import { SystemFailure } from "../storage/system-failure.ts";
+import { VERSION } from "../version.ts";
+import { DiskCleanup } from "./disk-cleanup.ts";
 
 const EXIT_OK = 0;
 const EXIT_FATAL = 1;
@@ -138,9 +138,9 @@ async function serve(
     turns,
     renderMetrics: async (measured) => {
       // Loaded only when metrics are requested.
-      const { renderMetrics } = await import("../observability/metrics.js");
+      const { renderMetrics } = await import("../observability/metrics.ts");
       if (options.metricNames === "quorate") return renderMetrics(measured);
-      const { etcdMetricDefinitions } = await import("../observability/etcd-metrics.js");
+      const { etcdMetricDefinitions } = await import("../observability/etcd-metrics.ts");
       return renderMetrics(measured, etcdMetricDefinitions);
     },
   });
@@ -157,7 +157,7 @@ async function loadScheduledBackups(
 ): Promise<ServerExtras["backUp"]> {
   const { backupDir: directory, backupEveryMs: everyMs, backupsKept: kept } = options;
   if (directory === "") return undefined;
-  const { ScheduledBackups } = await import("../backup/scheduled-backups.js");
+  const { ScheduledBackups } = await import("../backup/scheduled-backups.ts");
   return (node) => {
     cleanup.history = () => node.machine.historyId;
     return new ScheduledBackups({
@@ -174,7 +174,7 @@ async function loadScheduledBackups(
 /** Loads the JWT verifier, if `--jwt-issuer` is set. */
 async function issuerOf(options: ServerOptions, logger: Logger): Promise<Issuer | undefined> {
   if (options.jwtIssuer === "") return undefined;
-  const { IssuedTokens } = await import("../operations/auth/issued-tokens.js");
+  const { IssuedTokens } = await import("../operations/auth/issued-tokens.ts");
   return await IssuedTokens.open(options, logger);
 }
 
@@ -186,7 +186,7 @@ async function tracingOf(node: string, logger: Logger): Promise<Tracing | undefi
     logger.warn(`tracing is disabled: ${wanted.problem}`);
     return undefined;
   }
-  const { startTracing } = await import("../observability/tracing.js");
+  const { startTracing } = await import("../observability/tracing.ts");
   return startTracing(node, VERSION, logger);
 }
 

@@ -5,7 +5,7 @@ import {
   Network,
   type Node,
   seeded,
-} from "./network.test-support.js";
+} from "./network.test-support.ts";
 
 /** Maximum number of node ids in a run; none is reused. */
 const IDS_MAX = 9;

@@ -1,4 +1,4 @@
-import type { ConfigurationAt } from "./members/configuration.js";
+import type { ConfigurationAt } from "./members/configuration.ts";
 
 /** The settings of a Raft node, and its source of randomness. */
 export interface RaftConfig {

@@ -1,18 +1,18 @@
-import type { RaftConfig } from "./config.js";
-import { EarlyCampaigns } from "./early-campaigns.js";
-import type { HardState, LogEntry, LogPosition } from "./entry.js";
-import { invariant } from "./invariant.js";
-import { LeaderContact } from "./leader-contact.js";
-import { RaftLog } from "./log.js";
-import type { LogStorage } from "./log-storage.js";
-import { encodeConfiguration } from "./members/configuration.js";
-import { Membership } from "./members/membership.js";
-import type { Message, Outgoing } from "./message.js";
-import { Progress } from "./progress.js";
-import { ReadRounds } from "./read-rounds.js";
-import type { ReadState } from "./ready.js";
-import { RecentCommits } from "./recent-commits.js";
-import type { Rollback } from "./rollback.js";
+import type { RaftConfig } from "./config.ts";
+import { EarlyCampaigns } from "./early-campaigns.ts";
+import type { HardState, LogEntry, LogPosition } from "./entry.ts";
+import { invariant } from "./invariant.ts";
+import { LeaderContact } from "./leader-contact.ts";
+import { RaftLog } from "./log.ts";
+import type { LogStorage } from "./log-storage.ts";
+import { encodeConfiguration } from "./members/configuration.ts";
+import { Membership } from "./members/membership.ts";
+import type { Message, Outgoing } from "./message.ts";
+import { Progress } from "./progress.ts";
+import { ReadRounds } from "./read-rounds.ts";
+import type { ReadState } from "./ready.ts";
+import { RecentCommits } from "./recent-commits.ts";
+import type { Rollback } from "./rollback.ts";
 
 /** A leadership transfer in progress. */
 interface Transfer {

@@ -1,4 +1,4 @@
-import type { RaftConfig } from "./config.js";
+import type { RaftConfig } from "./config.ts";
 
 /** Maximum early campaigns after startup or the loss of a leader. The second is in case the first fails. */
 const CAMPAIGNS_MAX = 2;

@@ -1,6 +1,6 @@
-import type { RaftCore } from "./core.js";
-import type { RequestVote, RequestVoteResult } from "./message.js";
-import { broadcastAppend, maybeCommit } from "./replication.js";
+import type { RaftCore } from "./core.ts";
+import type { RequestVote, RequestVoteResult } from "./message.ts";
+import { broadcastAppend, maybeCommit } from "./replication.ts";
 
 /** Starts a campaign with a pre-vote when the election timer expires (thesis, section 9.6). */
 export function campaign(raft: RaftCore): void {

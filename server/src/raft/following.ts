@@ -1,6 +1,6 @@
-import type { RaftCore } from "./core.js";
-import { invariant } from "./invariant.js";
-import type { AppendEntries, Heartbeat, InstallSnapshot } from "./message.js";
+import type { RaftCore } from "./core.ts";
+import { invariant } from "./invariant.ts";
+import type { AppendEntries, Heartbeat, InstallSnapshot } from "./message.ts";
 
 /**
  * Handles AppendEntries on a follower (Raft paper, section 5.3). The message must be from the current term.

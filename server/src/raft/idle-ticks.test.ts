@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { Network, seeded } from "./network.test-support.js";
+import { Network, seeded } from "./network.test-support.ts";
 
 function led(seed = 1): Network {
   const network = new Network(3, seed);

@@ -1,8 +1,8 @@
-export type { RaftConfig } from "./config.js";
-export type { ElectionCause, Role } from "./core.js";
-export type { HardState, LogEntry, LogPosition } from "./entry.js";
-export { InvariantViolation } from "./invariant.js";
-export type { LogStorage } from "./log-storage.js";
+export type { RaftConfig } from "./config.ts";
+export type { ElectionCause, Role } from "./core.ts";
+export type { HardState, LogEntry, LogPosition } from "./entry.ts";
+export { InvariantViolation } from "./invariant.ts";
+export type { LogStorage } from "./log-storage.ts";
 export {
   type Configuration,
   type ConfigurationAt,
@@ -11,9 +11,9 @@ export {
   InvalidConfiguration,
   type Member,
   type MembershipChange,
-} from "./members/configuration.js";
-export { idText } from "./members/member-id.js";
-export type { MembershipChangeResult } from "./members/membership-change.js";
+} from "./members/configuration.ts";
+export { idText } from "./members/member-id.ts";
+export type { MembershipChangeResult } from "./members/membership-change.ts";
 export type {
   AppendEntries,
   AppendEntriesResult,
@@ -27,8 +27,8 @@ export type {
   RequestVote,
   RequestVoteResult,
   TimeoutNow,
-} from "./message.js";
-export { type FollowerStatus, type Proposal, Raft, type RaftStatus } from "./raft.js";
-export type { Persist, ReadState, Ready } from "./ready.js";
-export type { Rollback } from "./rollback.js";
-export type { TransferResult } from "./transfer.js";
+} from "./message.ts";
+export { type FollowerStatus, type Proposal, Raft, type RaftStatus } from "./raft.ts";
+export type { Persist, ReadState, Ready } from "./ready.ts";
+export type { Rollback } from "./rollback.ts";
+export type { TransferResult } from "./transfer.ts";

@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, test } from "vitest";
-import type { Message } from "./index.js";
-import { LeaderContact } from "./leader-contact.js";
-import { Network } from "./network.test-support.js";
+import type { Message } from "./index.ts";
+import { LeaderContact } from "./leader-contact.ts";
+import { Network } from "./network.test-support.ts";
 
 /** Longer than an election timeout plus two heartbeat intervals. */
 const TIMEOUT_TICKS = 15;

@@ -1,4 +1,4 @@
-import type { HardState, LogEntry, LogPosition } from "./entry.js";
+import type { HardState, LogEntry, LogPosition } from "./entry.ts";
 
 /** The durable log as Raft reads it. Declared here, implemented by the storage; writes go through Ready. */
 export interface LogStorage {

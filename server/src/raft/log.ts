@@ -1,8 +1,8 @@
-import type { LogEntry, LogPosition } from "./entry.js";
-import { invariant } from "./invariant.js";
-import type { LogStorage } from "./log-storage.js";
-import type { ConfigurationAt } from "./members/configuration.js";
-import { ConfigurationHistory } from "./members/configuration-history.js";
+import type { LogEntry, LogPosition } from "./entry.ts";
+import { invariant } from "./invariant.ts";
+import type { LogStorage } from "./log-storage.ts";
+import type { ConfigurationAt } from "./members/configuration.ts";
+import { ConfigurationHistory } from "./members/configuration-history.ts";
 
 /** A batch of entries handed out to be persisted and not yet reported durable. */
 interface Writing {

@@ -1,5 +1,5 @@
-import type { LogEntry, LogPosition } from "./entry.js";
-import type { ConfigurationAt } from "./members/configuration.js";
+import type { LogEntry, LogPosition } from "./entry.ts";
+import type { ConfigurationAt } from "./members/configuration.ts";
 
 /** The messages between nodes. The sender's id is passed separately. */
 export type Message =

@@ -9,8 +9,8 @@ import {
   type Persist,
   Raft,
   type ReadState,
-} from "./index.js";
-import { MemoryStorage } from "./storage.test-support.js";
+} from "./index.ts";
+import { MemoryStorage } from "./storage.test-support.ts";
 
 /** Returns a seeded generator of numbers in [0, 1), using mulberry32. */
 export function seeded(seed: number): () => number {

@@ -1,5 +1,5 @@
-import type { RaftConfig } from "./config.js";
-import { Stall } from "./stall.js";
+import type { RaftConfig } from "./config.ts";
+import { Stall } from "./stall.ts";
 
 /**
  * Longest pause before a failed snapshot is retried, in ticks (several seconds). A follower may lack disk

@@ -1,5 +1,5 @@
-import type { RaftCore } from "./core.js";
-import type { Progress } from "./progress.js";
+import type { RaftCore } from "./core.ts";
+import type { Progress } from "./progress.ts";
 
 /**
  * Returns the highest value that a majority of the voters has reached. `own` is this node's value. Learners,

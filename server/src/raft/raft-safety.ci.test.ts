@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { Chaos, type ChaosCounts } from "./chaos.test-support.js";
+import { Chaos, type ChaosCounts } from "./chaos.test-support.ts";
 
 const SEEDS = 200;
 const STEPS = 1_500;

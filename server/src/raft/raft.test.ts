@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { type Envelope, encode, isKind, Network } from "./network.test-support.js";
+import { type Envelope, encode, isKind, Network } from "./network.test-support.ts";
 
 /** Returns three restarted nodes whose log entries are all unapplied, and exist only in storage. */
 function restarted(): Network {

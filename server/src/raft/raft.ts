@@ -1,24 +1,24 @@
-import type { RaftConfig } from "./config.js";
-import { type ElectionCause, RaftCore, type Role } from "./core.js";
-import { campaign } from "./election.js";
-import type { LogEntry, LogPosition } from "./entry.js";
-import type { LogStorage } from "./log-storage.js";
-import type { Configuration, ConfigurationAt, MembershipChange } from "./members/configuration.js";
+import type { RaftConfig } from "./config.ts";
+import { type ElectionCause, RaftCore, type Role } from "./core.ts";
+import { campaign } from "./election.ts";
+import type { LogEntry, LogPosition } from "./entry.ts";
+import type { LogStorage } from "./log-storage.ts";
+import type { Configuration, ConfigurationAt, MembershipChange } from "./members/configuration.ts";
 import {
   changeMembership,
   hasCaughtUp,
   type MembershipChangeResult,
   releaseSilent,
-} from "./members/membership-change.js";
-import type { Message } from "./message.js";
-import { isQuorumActive, replicatesToMajority } from "./quorum.js";
-import { confirmsItself, requestRead, sendReadRound } from "./read-index.js";
-import type { Persist, Ready } from "./ready.js";
-import { broadcastAppend, maybeCommit, sendEntries } from "./replication.js";
-import type { Rollback } from "./rollback.js";
-import { STAND_BACK_TIMEOUTS } from "./stall.js";
-import { step } from "./step.js";
-import { cannotTakeOver, type TransferResult, tickTransfer, transferLeadership } from "./transfer.js";
+} from "./members/membership-change.ts";
+import type { Message } from "./message.ts";
+import { isQuorumActive, replicatesToMajority } from "./quorum.ts";
+import { confirmsItself, requestRead, sendReadRound } from "./read-index.ts";
+import type { Persist, Ready } from "./ready.ts";
+import { broadcastAppend, maybeCommit, sendEntries } from "./replication.ts";
+import type { Rollback } from "./rollback.ts";
+import { STAND_BACK_TIMEOUTS } from "./stall.ts";
+import { step } from "./step.ts";
+import { cannotTakeOver, type TransferResult, tickTransfer, transferLeadership } from "./transfer.ts";
 
 /** The current state of a Raft node. */
 export interface RaftStatus {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { isKind, Network } from "./network.test-support.js";
+import { isKind, Network } from "./network.test-support.ts";
 
 /** A network of `voters` nodes, led by node 1. */
 function led(voters: number): Network {

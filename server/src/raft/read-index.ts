@@ -1,6 +1,6 @@
-import type { RaftCore } from "./core.js";
-import type { Progress } from "./progress.js";
-import { majorityReached } from "./quorum.js";
+import type { RaftCore } from "./core.ts";
+import type { Progress } from "./progress.ts";
+import { majorityReached } from "./quorum.ts";
 
 // The leader's side of linearizable reads (thesis, section 6.4).
 //

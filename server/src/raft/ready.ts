@@ -1,5 +1,5 @@
-import type { HardState, LogEntry, LogPosition } from "./entry.js";
-import type { Outgoing } from "./message.js";
+import type { HardState, LogEntry, LogPosition } from "./entry.ts";
+import type { Outgoing } from "./message.ts";
 
 /**
  * The work that Raft asks for. The driver must: send `messages`; make `persist` durable and report it with

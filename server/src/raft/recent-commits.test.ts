@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { type Envelope, Network } from "./network.test-support.js";
+import { type Envelope, Network } from "./network.test-support.ts";
 
 /** The election timeout of `Network`, in ticks. */
 const TIMEOUT_TICKS = 10;

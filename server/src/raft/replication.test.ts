@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import type { RaftCore } from "./core.js";
-import { Network } from "./network.test-support.js";
-import { Progress } from "./progress.js";
-import { sendEntries } from "./replication.js";
+import type { RaftCore } from "./core.ts";
+import { Network } from "./network.test-support.ts";
+import { Progress } from "./progress.ts";
+import { sendEntries } from "./replication.ts";
 
 test("a lagging follower is sent entries in bounded bursts, continued on each response", () => {
   const sent: number[] = [];

@@ -1,12 +1,12 @@
-import type { RaftCore } from "./core.js";
-import { invariant } from "./invariant.js";
-import { idText } from "./members/member-id.js";
-import { releaseIfNotified, stepDownIfRemoved } from "./members/membership-change.js";
-import type { AppendEntriesResult, HeartbeatResult } from "./message.js";
-import type { Progress } from "./progress.js";
-import { majorityReached } from "./quorum.js";
-import { confirmReads, openRead } from "./read-index.js";
-import { maybeSendTimeoutNow } from "./transfer.js";
+import type { RaftCore } from "./core.ts";
+import { invariant } from "./invariant.ts";
+import { idText } from "./members/member-id.ts";
+import { releaseIfNotified, stepDownIfRemoved } from "./members/membership-change.ts";
+import type { AppendEntriesResult, HeartbeatResult } from "./message.ts";
+import type { Progress } from "./progress.ts";
+import { majorityReached } from "./quorum.ts";
+import { confirmReads, openRead } from "./read-index.ts";
+import { maybeSendTimeoutNow } from "./transfer.ts";
 
 /** Sends new entries to every follower that can take them now. */
 export function broadcastAppend(raft: RaftCore): void {

@@ -1,6 +1,6 @@
 import { beforeEach, expect, test } from "vitest";
-import { type Envelope, Network } from "./network.test-support.js";
-import { MemoryStorage } from "./storage.test-support.js";
+import { type Envelope, Network } from "./network.test-support.ts";
+import { MemoryStorage } from "./storage.test-support.ts";
 
 const ALL = [1, 2, 3];
 /** The election timeout of the test network, in ticks. */

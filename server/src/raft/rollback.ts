@@ -1,6 +1,6 @@
-import type { LogPosition } from "./entry.js";
-import type { RaftLog } from "./log.js";
-import type { AppendEntries, Heartbeat } from "./message.js";
+import type { LogPosition } from "./entry.ts";
+import type { RaftLog } from "./log.ts";
+import type { AppendEntries, Heartbeat } from "./message.ts";
 
 /**
  * Proof, found by a follower, that a disk was rolled back. Raft assumes that this never happens.

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
-import { runScript } from "./script.test-support.js";
+import { runScript } from "./script.test-support.ts";
 
 const folder = new URL("scenarios/", import.meta.url);
 const names = readdirSync(folder).filter((name) => name.endsWith(".txt"));

@@ -1,5 +1,5 @@
-import type { Configuration, LogEntry, Message } from "./index.js";
-import { decode, type Envelope, Network, type Node } from "./network.test-support.js";
+import type { Configuration, LogEntry, Message } from "./index.ts";
+import { decode, type Envelope, Network, type Node } from "./network.test-support.ts";
 
 /**
  * Runs a scenario and returns it with its actual output. A scenario consists of blocks separated by empty

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { Network } from "./network.test-support.js";
+import { Network } from "./network.test-support.ts";
 
 test.each([1, 2])(
   "node %i applies an entry that the others committed only once its own disk has it",

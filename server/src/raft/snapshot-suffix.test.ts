@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { encode, Network } from "./network.test-support.js";
+import { encode, Network } from "./network.test-support.ts";
 
 test("a snapshot that matches the log commits up to its last entry and keeps later entries (paper, section 7)", () => {
   const network = new Network(3);

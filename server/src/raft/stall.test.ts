@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, test } from "vitest";
-import { Network } from "./network.test-support.js";
+import { Network } from "./network.test-support.ts";
 
 const ALL = [1, 2, 3];
 /** The election timeout of the test network, in ticks. */

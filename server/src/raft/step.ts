@@ -1,12 +1,12 @@
-import type { RaftCore } from "./core.js";
-import { disturbs, handleRequestVote, handleRequestVoteResult, handleTimeoutNow } from "./election.js";
-import { handleAppendEntries, handleHeartbeat, handleInstallSnapshot } from "./following.js";
-import { invariant } from "./invariant.js";
-import { idText } from "./members/member-id.js";
-import type { Message } from "./message.js";
-import { requestRead } from "./read-index.js";
-import { handleAppendEntriesResult, handleHeartbeatResult } from "./replication.js";
-import { findRollback } from "./rollback.js";
+import type { RaftCore } from "./core.ts";
+import { disturbs, handleRequestVote, handleRequestVoteResult, handleTimeoutNow } from "./election.ts";
+import { handleAppendEntries, handleHeartbeat, handleInstallSnapshot } from "./following.ts";
+import { invariant } from "./invariant.ts";
+import { idText } from "./members/member-id.ts";
+import type { Message } from "./message.ts";
+import { requestRead } from "./read-index.ts";
+import { handleAppendEntriesResult, handleHeartbeatResult } from "./replication.ts";
+import { findRollback } from "./rollback.ts";
 
 type ReadMessage = Extract<Message, { kind: "readIndex" | "readIndexResult" }>;
 /** Messages that carry a term: the one they were sent in or, for pre-votes, the one they are about. */

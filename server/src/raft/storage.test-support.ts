@@ -1,4 +1,4 @@
-import type { HardState, LogEntry, LogPosition, LogStorage } from "./index.js";
+import type { HardState, LogEntry, LogPosition, LogStorage } from "./index.ts";
 
 /** In-memory log storage that survives a simulated crash. */
 export class MemoryStorage implements LogStorage {

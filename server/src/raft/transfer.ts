@@ -1,5 +1,5 @@
-import type { RaftCore } from "./core.js";
-import type { Progress } from "./progress.js";
+import type { RaftCore } from "./core.ts";
+import type { Progress } from "./progress.ts";
 
 /** Whether transferLeadership() started a transfer. */
 export type TransferResult =

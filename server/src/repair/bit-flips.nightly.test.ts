@@ -1,23 +1,23 @@
 import { closeSync, cpSync, openSync, readFileSync, writeSync } from "node:fs";
 import { join } from "node:path";
-import { encodeSnapshotFile } from "@quorate/common/backup/snapshot-file";
 import { expect, it, vi } from "vitest";
-import { eventually } from "../../../test/eventually.js";
-import type { Node } from "../node/node.js";
-import { ready, startSingleNode, submit } from "../node/single-node.test-support.js";
-import type { Change, Entry } from "../state-machine/index.js";
-import { del, put, range, seeded, txn } from "../state-machine/machine.test-support.js";
-import { storageBounds } from "../storage/bounds.js";
-import { type DataDirectory, openDataDirectory } from "../storage/data-directory.js";
-import { connect } from "../storage/sqlite.js";
+import { encodeSnapshotFile } from "#common/backup/snapshot-file";
+import { eventually } from "../../../test/eventually.ts";
+import type { Node } from "../node/node.ts";
+import { ready, startSingleNode, submit } from "../node/single-node.test-support.ts";
+import type { Change, Entry } from "../state-machine/index.ts";
+import { del, put, range, seeded, txn } from "../state-machine/machine.test-support.ts";
+import { storageBounds } from "../storage/bounds.ts";
+import { type DataDirectory, openDataDirectory } from "../storage/data-directory.ts";
+import { connect } from "../storage/sqlite.ts";
 import {
   contentIn,
   contentOf,
   largeValue,
   sql,
   temporaryDirectory,
-} from "../storage/state/state.test-support.js";
-import { restoreSnapshot } from "./snapshot-restore.js";
+} from "../storage/state/state.test-support.ts";
+import { restoreSnapshot } from "./snapshot-restore.ts";
 
 const SEED = Number(process.env.QUORATE_SEED ?? 1);
 const FLAGS = ["--txn-operations-max", "2000"];

@@ -1,11 +1,11 @@
 import { cpSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it, vi } from "vitest";
-import { foundingObstacle } from "../node/bootstrap/founding.js";
-import { openDataDirectory } from "../storage/data-directory.js";
-import { inspect } from "./inspection.js";
-import { recover } from "./recovery.js";
-import { put, Survivor } from "./survivor.test-support.js";
+import { foundingObstacle } from "../node/bootstrap/founding.ts";
+import { openDataDirectory } from "../storage/data-directory.ts";
+import { inspect } from "./inspection.ts";
+import { recover } from "./recovery.ts";
+import { put, Survivor } from "./survivor.test-support.ts";
 
 /** Called after each rename. */
 const steps = vi.hoisted(() => ({ after: (): void => undefined }));

@@ -1,16 +1,16 @@
 import { existsSync, mkdirSync, readdirSync, renameSync, rmdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { makePrivateDirectory } from "@quorate/common/make-directory";
+import { makePrivateDirectory } from "#common/make-directory";
 import {
   type DataDirectory,
   openDataDirectory,
   REPLACEMENT_FOLDER,
   RETIRED_PREFIX,
-} from "../storage/data-directory.js";
-import { syncDirectory } from "../storage/durable-file.js";
-import { UnusableDataDirectory } from "../storage/errors.js";
-import { lockForReading } from "./reading-lock.js";
-import type { Recovered } from "./report.js";
+} from "../storage/data-directory.ts";
+import { syncDirectory } from "../storage/durable-file.ts";
+import { UnusableDataDirectory } from "../storage/errors.ts";
+import { lockForReading } from "./reading-lock.ts";
+import type { Recovered } from "./report.ts";
 
 const UNFINISHED_FOLDER = "new.partial";
 const RETIRING_FOLDER = `${RETIRED_PREFIX}.partial`;

@@ -1,7 +1,7 @@
-export { freeBytesOf } from "../storage/free-space.js";
-export { inspect } from "./inspection.js";
-export { recover } from "./recovery.js";
-export { regain } from "./regain.js";
-export type * from "./report.js";
-export { restoreSnapshot } from "./snapshot-restore.js";
-export { verifySnapshot } from "./snapshot-verification.js";
+export { freeBytesOf } from "../storage/free-space.ts";
+export { inspect } from "./inspection.ts";
+export { recover } from "./recovery.ts";
+export { regain } from "./regain.ts";
+export type * from "./report.ts";
+export { restoreSnapshot } from "./snapshot-restore.ts";
+export { verifySnapshot } from "./snapshot-verification.ts";

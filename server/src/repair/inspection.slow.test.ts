@@ -1,12 +1,12 @@
 import { copyFileSync, mkdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";
-import { NEWEST_LEVEL } from "@quorate/common/feature-levels";
 import { expect, it } from "vitest";
-import { lockDirectory } from "../storage/directory-lock.js";
-import { sqliteDriver } from "../storage/sqlite-driver.js";
-import { inspect } from "./inspection.js";
-import { entriesAfter } from "./log-tail.js";
-import type { Inspection } from "./report.js";
-import { HISTORY, identity, put, Survivor, TERM } from "./survivor.test-support.js";
+import { NEWEST_LEVEL } from "#common/feature-levels";
+import { lockDirectory } from "../storage/directory-lock.ts";
+import { sqliteDriver } from "../storage/sqlite-driver.ts";
+import { inspect } from "./inspection.ts";
+import { entriesAfter } from "./log-tail.ts";
+import type { Inspection } from "./report.ts";
+import { HISTORY, identity, put, Survivor, TERM } from "./survivor.test-support.ts";
 
 const Database = sqliteDriver();
 

@@ -1,15 +1,15 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { decodeConfiguration, idText, type LogPosition } from "../raft/index.js";
-import { RECOVERY_FILE } from "../storage/data-directory.js";
-import { UnusableDataDirectory } from "../storage/errors.js";
-import { type Identity, IdentityFile } from "../storage/identity/identity-file.js";
-import { sqliteDriver } from "../storage/sqlite-driver.js";
-import { type InspectedLog, inspectLog } from "./log-inspection.js";
-import { lockForReading } from "./reading-lock.js";
-import type { IdentityReport, Inspection, MemberReport, RecoveryRecord } from "./report.js";
-import { startProblems } from "./start-problems.js";
-import { type InspectedState, inspectState } from "./state-inspection.js";
+import { decodeConfiguration, idText, type LogPosition } from "../raft/index.ts";
+import { RECOVERY_FILE } from "../storage/data-directory.ts";
+import { UnusableDataDirectory } from "../storage/errors.ts";
+import { type Identity, IdentityFile } from "../storage/identity/identity-file.ts";
+import { sqliteDriver } from "../storage/sqlite-driver.ts";
+import { type InspectedLog, inspectLog } from "./log-inspection.ts";
+import { lockForReading } from "./reading-lock.ts";
+import type { IdentityReport, Inspection, MemberReport, RecoveryRecord } from "./report.ts";
+import { startProblems } from "./start-problems.ts";
+import { type InspectedState, inspectState } from "./state-inspection.ts";
 
 /**
  * Inspects a data directory, even a damaged one, without modifying it. Operating system errors are rethrown

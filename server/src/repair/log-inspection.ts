@@ -1,11 +1,11 @@
 import { statSync } from "node:fs";
-import { idText } from "../raft/index.js";
-import { CorruptData } from "../storage/errors.js";
-import { LogImage } from "../storage/log/log-image.js";
-import type { LogRecord } from "../storage/log/log-record.js";
-import { type Scanned, type Segments, scanLog } from "../storage/log/log-scan.js";
-import { SegmentFolder } from "../storage/log/segment-file.js";
-import type { LogReport, SegmentReport } from "./report.js";
+import { idText } from "../raft/index.ts";
+import { CorruptData } from "../storage/errors.ts";
+import { LogImage } from "../storage/log/log-image.ts";
+import type { LogRecord } from "../storage/log/log-record.ts";
+import { type Scanned, type Segments, scanLog } from "../storage/log/log-scan.ts";
+import { SegmentFolder } from "../storage/log/segment-file.ts";
+import type { LogReport, SegmentReport } from "./report.ts";
 
 /** The result of inspecting a log directory. */
 export interface InspectedLog {

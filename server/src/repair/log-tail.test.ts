@@ -1,8 +1,8 @@
 import { copyFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { entry, TemporaryFolder } from "../storage/log/log.test-support.js";
-import { entriesAfter } from "./log-tail.js";
+import { entry, TemporaryFolder } from "../storage/log/log.test-support.ts";
+import { entriesAfter } from "./log-tail.ts";
 
 it("the log tail has the final entries after the state, and none that a snapshot replaced", async () => {
   await using folder = new TemporaryFolder();

@@ -1,8 +1,8 @@
-import type { LogEntry, LogPosition } from "../raft/index.js";
-import { CorruptData } from "../storage/errors.js";
-import { LogImage } from "../storage/log/log-image.js";
-import { scanLog } from "../storage/log/log-scan.js";
-import { SegmentFolder } from "../storage/log/segment-file.js";
+import type { LogEntry, LogPosition } from "../raft/index.ts";
+import { CorruptData } from "../storage/errors.ts";
+import { LogImage } from "../storage/log/log-image.ts";
+import { scanLog } from "../storage/log/log-scan.ts";
+import { SegmentFolder } from "../storage/log/segment-file.ts";
 
 /**
  * Returns the log entries that follow a state, stopping at any corruption. Returns none if the log has a

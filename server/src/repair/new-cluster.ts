@@ -1,22 +1,22 @@
 import { existsSync, mkdirSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { decodeBatch } from "../codec/command-codec.js";
-import { newHistoryId, newIncarnation } from "../node/bootstrap/incarnation.js";
-import { clusterIdOf, newMemberId } from "../node/members/first-members.js";
-import { newFirstLeaseId } from "../node/requests/first-lease-id.js";
-import { sessionless } from "../node/requests/proposals.js";
-import { isDeltaFull } from "../node/state/state-flusher.js";
-import type { MemberAddress } from "../options/addresses.js";
-import { ConfigurationError } from "../options/configuration-error.js";
-import { encodeConfiguration, idText, type LogPosition } from "../raft/index.js";
-import { type CommandBody, inheritedUsersKey, StateMachine } from "../state-machine/index.js";
-import { type DataDirectory, RECOVERY_FILE, requireTls, TLS_FILE } from "../storage/data-directory.js";
-import { syncDirectory, writeDurably } from "../storage/durable-file.js";
-import { LogStore } from "../storage/log/log-store.js";
-import { StateFile } from "../storage/state/state-file.js";
-import { entriesAfter } from "./log-tail.js";
-import type { Inspection, Recovered, RecoveryOptions, RecoveryRecord, RestoreOptions } from "./report.js";
-import { copyDatabase, readState } from "./state-inspection.js";
+import { decodeBatch } from "../codec/command-codec.ts";
+import { newHistoryId, newIncarnation } from "../node/bootstrap/incarnation.ts";
+import { clusterIdOf, newMemberId } from "../node/members/first-members.ts";
+import { newFirstLeaseId } from "../node/requests/first-lease-id.ts";
+import { sessionless } from "../node/requests/proposals.ts";
+import { isDeltaFull } from "../node/state/state-flusher.ts";
+import type { MemberAddress } from "../options/addresses.ts";
+import { ConfigurationError } from "../options/configuration-error.ts";
+import { encodeConfiguration, idText, type LogPosition } from "../raft/index.ts";
+import { type CommandBody, inheritedUsersKey, StateMachine } from "../state-machine/index.ts";
+import { type DataDirectory, RECOVERY_FILE, requireTls, TLS_FILE } from "../storage/data-directory.ts";
+import { syncDirectory, writeDurably } from "../storage/durable-file.ts";
+import { LogStore } from "../storage/log/log-store.ts";
+import { StateFile } from "../storage/state/state-file.ts";
+import { entriesAfter } from "./log-tail.ts";
+import type { Inspection, Recovered, RecoveryOptions, RecoveryRecord, RestoreOptions } from "./report.ts";
+import { copyDatabase, readState } from "./state-inspection.ts";
 
 /**
  * The number of revisions that the new cluster skips, which is more than the surviving member can have

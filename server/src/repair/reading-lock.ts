@@ -1,7 +1,7 @@
 import { accessSync, constants, existsSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { UnusableDataDirectory } from "../storage/errors.js";
-import { isSqliteBusy, openSqlite } from "../storage/sqlite-driver.js";
+import { UnusableDataDirectory } from "../storage/errors.ts";
+import { isSqliteBusy, openSqlite } from "../storage/sqlite-driver.ts";
 
 /** Keeps a node from starting on a directory while it is read. */
 export interface ReadingLock extends Disposable {

@@ -1,17 +1,17 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it, vi } from "vitest";
-import { nodeBounds } from "../node/bounds.js";
-import { sessionless } from "../node/requests/proposals.js";
-import { authKey, authOnKey, FIRST_LEASE_ID_MIN, inheritedUsersKey } from "../state-machine/index.js";
-import { lockDirectory } from "../storage/directory-lock.js";
-import { LogStore } from "../storage/log/log-store.js";
-import { StateFile } from "../storage/state/state-file.js";
-import { inspect } from "./inspection.js";
-import { recover } from "./recovery.js";
-import type { Recovered } from "./report.js";
-import { readState } from "./state-inspection.js";
-import { HISTORY, put, Survivor, TERM } from "./survivor.test-support.js";
+import { nodeBounds } from "../node/bounds.ts";
+import { sessionless } from "../node/requests/proposals.ts";
+import { authKey, authOnKey, FIRST_LEASE_ID_MIN, inheritedUsersKey } from "../state-machine/index.ts";
+import { lockDirectory } from "../storage/directory-lock.ts";
+import { LogStore } from "../storage/log/log-store.ts";
+import { StateFile } from "../storage/state/state-file.ts";
+import { inspect } from "./inspection.ts";
+import { recover } from "./recovery.ts";
+import type { Recovered } from "./report.ts";
+import { readState } from "./state-inspection.ts";
+import { HISTORY, put, Survivor, TERM } from "./survivor.test-support.ts";
 
 const yes = async (): Promise<boolean> => true;
 

@@ -1,16 +1,16 @@
 import { existsSync, readdirSync, realpathSync, rmSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
-import { isMemberName, MEMBER_NAME_FORM } from "@quorate/common/member-name";
-import { parseListenAddress } from "../options/addresses.js";
-import { ConfigurationError } from "../options/configuration-error.js";
-import { type DataDirectory, openDataDirectory } from "../storage/data-directory.js";
-import { requireDiskSupport } from "../storage/disk-support.js";
-import { UnusableDataDirectory } from "../storage/errors.js";
-import { InPlace } from "./in-place.js";
-import { inspectLocked } from "./inspection.js";
-import { makeDirectory } from "./new-cluster.js";
-import { lockForReading } from "./reading-lock.js";
-import type { Inspection, Recovered, RecoveryOptions } from "./report.js";
+import { isMemberName, MEMBER_NAME_FORM } from "#common/member-name";
+import { parseListenAddress } from "../options/addresses.ts";
+import { ConfigurationError } from "../options/configuration-error.ts";
+import { type DataDirectory, openDataDirectory } from "../storage/data-directory.ts";
+import { requireDiskSupport } from "../storage/disk-support.ts";
+import { UnusableDataDirectory } from "../storage/errors.ts";
+import { InPlace } from "./in-place.ts";
+import { inspectLocked } from "./inspection.ts";
+import { makeDirectory } from "./new-cluster.ts";
+import { lockForReading } from "./reading-lock.ts";
+import type { Inspection, Recovered, RecoveryOptions } from "./report.ts";
 
 /** Names that do not make a directory count as non-empty, since the root of a file system has them. */
 const IGNORED = new Set(["lost+found"]);

@@ -10,11 +10,11 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { hashOf } from "../node/tokens/new-token.js";
-import { lockDirectory } from "../storage/directory-lock.js";
-import { ClaimFile } from "../storage/identity/claim-file.js";
-import { type Identity, IdentityFile } from "../storage/identity/identity-file.js";
-import { regain } from "./regain.js";
+import { hashOf } from "../node/tokens/new-token.ts";
+import { lockDirectory } from "../storage/directory-lock.ts";
+import { ClaimFile } from "../storage/identity/claim-file.ts";
+import { type Identity, IdentityFile } from "../storage/identity/identity-file.ts";
+import { regain } from "./regain.ts";
 
 const identity: Identity = {
   clusterId: 1,

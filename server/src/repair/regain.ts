@@ -1,13 +1,13 @@
 import { lchownSync, statSync } from "node:fs";
-import { isMemberName, MEMBER_NAME_FORM } from "@quorate/common/member-name";
-import { newToken } from "../node/tokens/new-token.js";
-import { ConfigurationError } from "../options/configuration-error.js";
-import { requireDiskSupport } from "../storage/disk-support.js";
-import { UnusableDataDirectory } from "../storage/errors.js";
-import { ClaimFile } from "../storage/identity/claim-file.js";
-import { IdentityFile } from "../storage/identity/identity-file.js";
-import { lockForReading } from "./reading-lock.js";
-import type { Regained } from "./report.js";
+import { isMemberName, MEMBER_NAME_FORM } from "#common/member-name";
+import { newToken } from "../node/tokens/new-token.ts";
+import { ConfigurationError } from "../options/configuration-error.ts";
+import { requireDiskSupport } from "../storage/disk-support.ts";
+import { UnusableDataDirectory } from "../storage/errors.ts";
+import { ClaimFile } from "../storage/identity/claim-file.ts";
+import { IdentityFile } from "../storage/identity/identity-file.ts";
+import { lockForReading } from "./reading-lock.ts";
+import type { Regained } from "./report.ts";
 
 /**
  * Creates a token that makes `user` an administrator at the node's next start, for when all administrator

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { encodeSnapshotFile } from "@quorate/common/backup/snapshot-file";
 import { beforeEach, expect, it } from "vitest";
+import { encodeSnapshotFile } from "#common/backup/snapshot-file";
 import {
   contentIn,
   largeValue,
@@ -9,9 +9,9 @@ import {
   sql,
   temporaryDirectory,
   withLargeValues,
-} from "../storage/state/state.test-support.js";
-import { restoreSnapshot } from "./snapshot-restore.js";
-import { inspectState } from "./state-inspection.js";
+} from "../storage/state/state.test-support.ts";
+import { restoreSnapshot } from "./snapshot-restore.ts";
+import { inspectState } from "./state-inspection.ts";
 
 let file: string;
 let to: string;

@@ -1,18 +1,18 @@
 import { writeFileSync } from "node:fs";
 import { open } from "node:fs/promises";
-import { type SnapshotHeader, SnapshotReader } from "@quorate/common/backup/snapshot-file";
-import { decodeConfiguration } from "../raft/index.js";
-import { StateMachine } from "../state-machine/index.js";
-import { type DataDirectory, requireTls } from "../storage/data-directory.js";
-import { requireDiskSupport } from "../storage/disk-support.js";
-import { CorruptData, NotEnoughSpace, UnusableDataDirectory } from "../storage/errors.js";
-import { checkFreeSpace } from "../storage/free-space.js";
-import { StateFile } from "../storage/state/state-file.js";
-import { withDamageDetection } from "../storage/state/state-verification.js";
-import { InPlace } from "./in-place.js";
-import { foundCluster, RAISED_BY } from "./new-cluster.js";
-import { checkEmpty, checkMember, fillDirectory } from "./recovery.js";
-import type { Recovered, RestoreOptions } from "./report.js";
+import { type SnapshotHeader, SnapshotReader } from "#common/backup/snapshot-file";
+import { decodeConfiguration } from "../raft/index.ts";
+import { StateMachine } from "../state-machine/index.ts";
+import { type DataDirectory, requireTls } from "../storage/data-directory.ts";
+import { requireDiskSupport } from "../storage/disk-support.ts";
+import { CorruptData, NotEnoughSpace, UnusableDataDirectory } from "../storage/errors.ts";
+import { checkFreeSpace } from "../storage/free-space.ts";
+import { StateFile } from "../storage/state/state-file.ts";
+import { withDamageDetection } from "../storage/state/state-verification.ts";
+import { InPlace } from "./in-place.ts";
+import { foundCluster, RAISED_BY } from "./new-cluster.ts";
+import { checkEmpty, checkMember, fillDirectory } from "./recovery.ts";
+import type { Recovered, RestoreOptions } from "./report.ts";
 
 /**
  * Makes the data directory of a new cluster of one member from the pieces of a snapshot file, with invariants

@@ -1,14 +1,14 @@
 import { closeSync, mkdtempSync, openSync, rmSync, writeFileSync, writeSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { SnapshotReader } from "@quorate/common/backup/snapshot-file";
-import { CorruptData } from "../storage/errors.js";
-import { checkFreeSpace } from "../storage/free-space.js";
-import { connect } from "../storage/sqlite.js";
-import { readInventory } from "../storage/state/inventory-table.js";
-import { MetaTable } from "../storage/state/meta-table.js";
-import { prepareTables } from "../storage/state/state-tables.js";
-import { verifyState, withDamageDetection } from "../storage/state/state-verification.js";
+import { SnapshotReader } from "#common/backup/snapshot-file";
+import { CorruptData } from "../storage/errors.ts";
+import { checkFreeSpace } from "../storage/free-space.ts";
+import { connect } from "../storage/sqlite.ts";
+import { readInventory } from "../storage/state/inventory-table.ts";
+import { MetaTable } from "../storage/state/meta-table.ts";
+import { prepareTables } from "../storage/state/state-tables.ts";
+import { verifyState, withDamageDetection } from "../storage/state/state-verification.ts";
 
 /** The offset and values of the two bytes in SQLite's header that mean "no write-ahead log". */
 const FILE_VERSIONS_AT = 18;

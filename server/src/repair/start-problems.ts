@@ -1,17 +1,17 @@
-import { NEWEST_LEVEL } from "@quorate/common/feature-levels";
-import { loadIdentity } from "../node/bootstrap/identity.js";
-import { checkLevel } from "../node/members/level-check.js";
-import { alignLog } from "../node/state/log-alignment.js";
-import { optionValues } from "../options/option-values.js";
-import { openDataDirectory } from "../storage/data-directory.js";
-import { CorruptData } from "../storage/errors.js";
-import type { Identity } from "../storage/identity/identity-file.js";
-import { KnownPeers } from "../storage/identity/known-peers.js";
-import { disownedError, replaceAdvice } from "../storage/identity/member-advice.js";
-import { isMarkMistaken } from "../storage/old-data/mistaken-mark.js";
-import type { InspectedLog } from "./log-inspection.js";
-import { entriesAfter } from "./log-tail.js";
-import type { InspectedState } from "./state-inspection.js";
+import { NEWEST_LEVEL } from "#common/feature-levels";
+import { loadIdentity } from "../node/bootstrap/identity.ts";
+import { checkLevel } from "../node/members/level-check.ts";
+import { alignLog } from "../node/state/log-alignment.ts";
+import { optionValues } from "../options/option-values.ts";
+import { openDataDirectory } from "../storage/data-directory.ts";
+import { CorruptData } from "../storage/errors.ts";
+import type { Identity } from "../storage/identity/identity-file.ts";
+import { KnownPeers } from "../storage/identity/known-peers.ts";
+import { disownedError, replaceAdvice } from "../storage/identity/member-advice.ts";
+import { isMarkMistaken } from "../storage/old-data/mistaken-mark.ts";
+import type { InspectedLog } from "./log-inspection.ts";
+import { entriesAfter } from "./log-tail.ts";
+import type { InspectedState } from "./state-inspection.ts";
 
 /** The data read from a directory that is not in use. */
 export interface ReadDirectory {

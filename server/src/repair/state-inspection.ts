@@ -1,12 +1,12 @@
 import { constants, copyFileSync, existsSync, mkdtempSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { StateMachine } from "../state-machine/index.js";
-import { UnusableDataDirectory } from "../storage/errors.js";
-import { freeBytesOf } from "../storage/free-space.js";
-import { findOsError } from "../storage/os-error.js";
-import { StateFile } from "../storage/state/state-file.js";
-import type { StateReport } from "./report.js";
+import { StateMachine } from "../state-machine/index.ts";
+import { UnusableDataDirectory } from "../storage/errors.ts";
+import { freeBytesOf } from "../storage/free-space.ts";
+import { findOsError } from "../storage/os-error.ts";
+import { StateFile } from "../storage/state/state-file.ts";
+import type { StateReport } from "./report.ts";
 
 /** File suffixes of a SQLite database. The WAL has the latest writes; a journal undoes an unfinished one. */
 const PARTS = ["", "-wal", "-journal"];

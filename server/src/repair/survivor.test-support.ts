@@ -1,15 +1,15 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { decodeBatch, encodeBatch } from "../codec/command-codec.js";
-import { clusterIdOf, memberIdOf } from "../node/members/first-members.js";
-import { StateKeeper } from "../node/state/state-keeper.js";
-import { encodeConfiguration, type LogEntry } from "../raft/index.js";
-import type { CommandBody } from "../state-machine/command.js";
-import { openDataDirectory } from "../storage/data-directory.js";
-import { diskStorage } from "../storage/disk-storage.js";
-import type { Identity } from "../storage/identity/identity-file.js";
-import { LogStore } from "../storage/log/log-store.js";
+import { decodeBatch, encodeBatch } from "../codec/command-codec.ts";
+import { clusterIdOf, memberIdOf } from "../node/members/first-members.ts";
+import { StateKeeper } from "../node/state/state-keeper.ts";
+import { encodeConfiguration, type LogEntry } from "../raft/index.ts";
+import type { CommandBody } from "../state-machine/command.ts";
+import { openDataDirectory } from "../storage/data-directory.ts";
+import { diskStorage } from "../storage/disk-storage.ts";
+import type { Identity } from "../storage/identity/identity-file.ts";
+import { LogStore } from "../storage/log/log-store.ts";
 
 const names = ["n1", "n2", "n3"];
 const clusterId = clusterIdOf(

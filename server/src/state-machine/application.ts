@@ -1,4 +1,4 @@
-import { finish, type Steps } from "./steps.js";
+import { finish, type Steps } from "./steps.ts";
 
 /** The incremental application of one log entry. */
 export class Application<Applied> {

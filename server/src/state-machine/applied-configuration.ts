@@ -1,4 +1,4 @@
-import { CONFIGURATION_TAG, Digest, type StateHash } from "./hash.js";
+import { CONFIGURATION_TAG, Digest, type StateHash } from "./hash.ts";
 
 const NONE = new Uint8Array(0);
 

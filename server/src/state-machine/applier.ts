@@ -1,4 +1,4 @@
-import type { Auth } from "./auth/auth.js";
+import type { Auth } from "./auth/auth.ts";
 import type {
   Checkpoint,
   Command,
@@ -15,43 +15,43 @@ import type {
   SetLimits,
   SetMember,
   SetQuota,
-} from "./command.js";
-import { checkFence } from "./fence.js";
-import type { HistoryId } from "./history-id.js";
-import { applyImport } from "./import.js";
-import { subtreeEnd, subtreeStart } from "./keys/key.js";
-import type { Mvcc } from "./keys/mvcc.js";
-import { firstLeaseIdFrom } from "./leases/derived-first-id.js";
-import type { ElapsedTime } from "./leases/elapsed-time.js";
-import type { Lease, LeaseTable } from "./leases/lease.js";
-import { endLease } from "./leases/lease-end.js";
-import type { LeaseId } from "./leases/lease-id.js";
-import type { Session } from "./leases/session.js";
-import { checkPredecessor, isOvertaken } from "./leases/write-order.js";
+} from "./command.ts";
+import { checkFence } from "./fence.ts";
+import type { HistoryId } from "./history-id.ts";
+import { applyImport } from "./import.ts";
+import { subtreeEnd, subtreeStart } from "./keys/key.ts";
+import type { Mvcc } from "./keys/mvcc.ts";
+import { firstLeaseIdFrom } from "./leases/derived-first-id.ts";
+import type { ElapsedTime } from "./leases/elapsed-time.ts";
+import type { Lease, LeaseTable } from "./leases/lease.ts";
+import { endLease } from "./leases/lease-end.ts";
+import type { LeaseId } from "./leases/lease-id.ts";
+import type { Session } from "./leases/session.ts";
+import { checkPredecessor, isOvertaken } from "./leases/write-order.ts";
 import {
   type LeaseBounds,
   QUOTA_COUNTED_KEYS_MAX,
   RAISED_REVISION_MAX,
   SESSION_RESERVE_LEVEL,
   SESSION_RESERVED_BYTES,
-} from "./limits.js";
-import { placeEntry } from "./lock-standing.js";
-import type { MemberTable } from "./members.js";
-import { withdrawnResult } from "./mutation-withdrawal.js";
-import type { Predecessors } from "./predecessors.js";
-import { measureSubtreeInSteps } from "./reads/subtree-measure.js";
-import { reject } from "./results/rejection.js";
-import type { DoneResult, ErrorResult, PutResult, Result } from "./results/result.js";
-import { boundedResult } from "./results/result-bytes.js";
-import { ResultLoader, storedBytes } from "./results/result-loading.js";
-import type { AgreedLimits } from "./space/agreed-limits.js";
-import { checkAlarms, withAlarm } from "./space/alarms.js";
-import type { QuotaTable } from "./space/quota.js";
-import type { SpaceGuard } from "./space/space-guard.js";
-import type { StepBudget } from "./step-budget.js";
-import type { Steps } from "./steps.js";
-import { applyTxn } from "./txn/txn.js";
-import { Writer } from "./writer.js";
+} from "./limits.ts";
+import { placeEntry } from "./lock-standing.ts";
+import type { MemberTable } from "./members.ts";
+import { withdrawnResult } from "./mutation-withdrawal.ts";
+import type { Predecessors } from "./predecessors.ts";
+import { measureSubtreeInSteps } from "./reads/subtree-measure.ts";
+import { reject } from "./results/rejection.ts";
+import type { DoneResult, ErrorResult, PutResult, Result } from "./results/result.ts";
+import { boundedResult } from "./results/result-bytes.ts";
+import { ResultLoader, storedBytes } from "./results/result-loading.ts";
+import type { AgreedLimits } from "./space/agreed-limits.ts";
+import { checkAlarms, withAlarm } from "./space/alarms.ts";
+import type { QuotaTable } from "./space/quota.ts";
+import type { SpaceGuard } from "./space/space-guard.ts";
+import type { StepBudget } from "./step-budget.ts";
+import type { Steps } from "./steps.ts";
+import { applyTxn } from "./txn/txn.ts";
+import { Writer } from "./writer.ts";
 
 /** The tables of the state, which commands change. */
 export interface StateTables {

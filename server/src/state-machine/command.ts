@@ -1,9 +1,9 @@
-import type { Entry } from "./keys/entry.js";
-import type { Key } from "./keys/key.js";
-import type { Value } from "./keys/value.js";
-import type { LeaseId } from "./leases/lease-id.js";
-import type { Limits } from "./space/agreed-limits.js";
-import type { Quota } from "./space/quota.js";
+import type { Entry } from "./keys/entry.ts";
+import type { Key } from "./keys/key.ts";
+import type { Value } from "./keys/value.ts";
+import type { LeaseId } from "./leases/lease-id.ts";
+import type { Limits } from "./space/agreed-limits.ts";
+import type { Quota } from "./space/quota.ts";
 
 /** When the leader appended a log entry, in milliseconds. */
 export interface Stamp {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import type { Fence, OwnerRule } from "./command.js";
-import { sequentialKey } from "./keys/key.js";
-import { del, put, TestMachine, txn } from "./machine.test-support.js";
+import type { Fence, OwnerRule } from "./command.ts";
+import { sequentialKey } from "./keys/key.ts";
+import { del, put, TestMachine, txn } from "./machine.test-support.ts";
 
 const queued = (key: string, token: number): Fence => ({ key, token, owner: "firstQueued" });
 

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { hexOf } from "./hash.js";
+import { hexOf } from "./hash.ts";
 
 it("formats each lane as eight digits without a sign", () => {
   expect(hexOf(0, -1)).toBe("00000000ffffffff");

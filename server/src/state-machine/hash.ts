@@ -1,5 +1,5 @@
-import type { Value } from "./keys/value.js";
-import type { LeaseId } from "./leases/lease-id.js";
+import type { Value } from "./keys/value.ts";
+import type { LeaseId } from "./leases/lease-id.ts";
 
 /**
  * Hashes one element of the state into two 32-bit halves (lanes), so that each step needs only integer

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { put, TestMachine } from "./machine.test-support.js";
+import { put, TestMachine } from "./machine.test-support.ts";
 
 it("the first command that sets the history id wins", () => {
   const t = new TestMachine();

@@ -1,4 +1,4 @@
-import { Digest, HISTORY_ID_TAG, type StateHash } from "./hash.js";
+import { Digest, HISTORY_ID_TAG, type StateHash } from "./hash.ts";
 
 /**
  * The cluster's history ID; "" until it is set.

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { del, put, TestMachine, textOf, txn } from "./machine.test-support.js";
+import { del, put, TestMachine, textOf, txn } from "./machine.test-support.ts";
 
 function history(t: TestMachine, from = 0, to = 0, key = "/a"): unknown {
   const changes = t.machine.history({ key, from, to });

@@ -1,15 +1,15 @@
-import { isAuthKey } from "./auth/auth-records.js";
-import type { DeleteRange, Import, ImportedChange, Put } from "./command.js";
-import { shownKey } from "./keys/key.js";
-import type { Mvcc } from "./keys/mvcc.js";
-import type { LeaseTable } from "./leases/lease.js";
-import { RAISED_REVISION_MAX } from "./limits.js";
-import { reject } from "./results/rejection.js";
-import type { ErrorResult } from "./results/result.js";
-import type { SpaceGuard } from "./space/space-guard.js";
-import type { StepBudget } from "./step-budget.js";
-import type { Steps } from "./steps.js";
-import type { Writer } from "./writer.js";
+import { isAuthKey } from "./auth/auth-records.ts";
+import type { DeleteRange, Import, ImportedChange, Put } from "./command.ts";
+import { shownKey } from "./keys/key.ts";
+import type { Mvcc } from "./keys/mvcc.ts";
+import type { LeaseTable } from "./leases/lease.ts";
+import { RAISED_REVISION_MAX } from "./limits.ts";
+import { reject } from "./results/rejection.ts";
+import type { ErrorResult } from "./results/result.ts";
+import type { SpaceGuard } from "./space/space-guard.ts";
+import type { StepBudget } from "./step-budget.ts";
+import type { Steps } from "./steps.ts";
+import type { Writer } from "./writer.ts";
 
 /** The state tables that an import modifies. */
 export interface ImportTables {

@@ -1,9 +1,9 @@
 import { describe, expect, it, vi } from "vitest";
-import type { Put } from "./command.js";
-import { Mvcc } from "./keys/mvcc.js";
-import { LOCKS_LEVEL } from "./limits.js";
-import { put, TestMachine, txn } from "./machine.test-support.js";
-import type { Result } from "./results/result.js";
+import type { Put } from "./command.ts";
+import { Mvcc } from "./keys/mvcc.ts";
+import { LOCKS_LEVEL } from "./limits.ts";
+import { put, TestMachine, txn } from "./machine.test-support.ts";
+import type { Result } from "./results/result.ts";
 
 /** The queue of each kind of entry, and the `lock` with which a contender joins it. */
 const natives = {

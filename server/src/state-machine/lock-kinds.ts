@@ -1,10 +1,10 @@
-import type { DeleteRange, Put } from "./command.js";
-import { firstEtcdContender, firstQueued } from "./fence.js";
-import { innerQueues, isItem } from "./keys/inner-entries.js";
-import { type Key, parentOf, shownKey, subtreeEnd } from "./keys/key.js";
-import type { Mvcc } from "./keys/mvcc.js";
-import { reject } from "./results/rejection.js";
-import type { ErrorResult } from "./results/result.js";
+import type { DeleteRange, Put } from "./command.ts";
+import { firstEtcdContender, firstQueued } from "./fence.ts";
+import { innerQueues, isItem } from "./keys/inner-entries.ts";
+import { type Key, parentOf, shownKey, subtreeEnd } from "./keys/key.ts";
+import type { Mvcc } from "./keys/mvcc.ts";
+import { reject } from "./results/rejection.ts";
+import type { ErrorResult } from "./results/result.ts";
 
 // Invariant: a key has one kind of lock at a time. Each kind has its own queues, and its entries wait for no
 // other kind's, so they would hold the key together. The rule applies to every sequential put with a lease,

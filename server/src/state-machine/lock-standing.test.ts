@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import type { LockMode } from "./command.js";
-import { parentOf, sequentialKey } from "./keys/key.js";
-import { LOCKS_LEVEL, QUEUE_STRAYS_MAX } from "./limits.js";
-import { del, put, TestMachine, txn } from "./machine.test-support.js";
+import type { LockMode } from "./command.ts";
+import { parentOf, sequentialKey } from "./keys/key.ts";
+import { LOCKS_LEVEL, QUEUE_STRAYS_MAX } from "./limits.ts";
+import { del, put, TestMachine, txn } from "./machine.test-support.ts";
 
 const queues = { mutex: "/l", read: "/l/read", write: "/l/write", semaphore: "/l/turn" } as const;
 

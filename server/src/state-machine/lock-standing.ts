@@ -1,10 +1,10 @@
-import type { LockMode, Put } from "./command.js";
-import { type First, firstEtcdContender, searchQueue } from "./fence.js";
-import { isItem } from "./keys/inner-entries.js";
-import { type Key, parentOf, sequentialKey, shownKey } from "./keys/key.js";
-import type { Mvcc } from "./keys/mvcc.js";
-import { reject } from "./results/rejection.js";
-import type { ErrorResult, PutResult } from "./results/result.js";
+import type { LockMode, Put } from "./command.ts";
+import { type First, firstEtcdContender, searchQueue } from "./fence.ts";
+import { isItem } from "./keys/inner-entries.ts";
+import { type Key, parentOf, sequentialKey, shownKey } from "./keys/key.ts";
+import type { Mvcc } from "./keys/mvcc.ts";
+import { reject } from "./results/rejection.ts";
+import type { ErrorResult, PutResult } from "./results/result.ts";
 
 // Decides whether an entry holds its lock, for the response to its put and for a later notification. It finds
 // the first entry of each queue as a fence does.

@@ -1,4 +1,4 @@
-import { authKey, authOnKey, authValue } from "./auth/auth-records.js";
+import { authKey, authOnKey, authValue } from "./auth/auth-records.ts";
 import type {
   Command,
   CommandBody,
@@ -12,14 +12,14 @@ import type {
   Stamp,
   Txn,
   TxnOperation,
-} from "./command.js";
-import type { Change, HistoryReader } from "./keys/entry.js";
-import type { Key } from "./keys/key.js";
-import type { Value } from "./keys/value.js";
-import { type LeaseBounds, leaseBounds } from "./limits.js";
-import type { RangeResult, Result } from "./results/result.js";
-import { applyLeases, type LeaseImage, type StateDelta, type StateImage } from "./state-image.js";
-import { type Applied, StateMachine } from "./state-machine.js";
+} from "./command.ts";
+import type { Change, HistoryReader } from "./keys/entry.ts";
+import type { Key } from "./keys/key.ts";
+import type { Value } from "./keys/value.ts";
+import { type LeaseBounds, leaseBounds } from "./limits.ts";
+import type { RangeResult, Result } from "./results/result.ts";
+import { applyLeases, type LeaseImage, type StateDelta, type StateImage } from "./state-image.ts";
+import { type Applied, StateMachine } from "./state-machine.ts";
 
 /** A state machine for tests, with a disk in memory. Each command is a log entry of its own. */
 export class TestMachine {

@@ -1,5 +1,5 @@
-import type { SetMember } from "./command.js";
-import { Digest, MEMBER_TAG, type StateHash } from "./hash.js";
+import type { SetMember } from "./command.ts";
+import { Digest, MEMBER_TAG, type StateHash } from "./hash.ts";
 
 /** The records published by the members, by member ID. */
 export class MemberTable {

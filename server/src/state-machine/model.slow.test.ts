@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import type { CommandBody, TxnOperation } from "./command.js";
-import { compare, del, put, range, seeded, TestMachine, textOf, txn } from "./machine.test-support.js";
-import { checkTxn } from "./txn/txn-check.js";
+import type { CommandBody, TxnOperation } from "./command.ts";
+import { compare, del, put, range, seeded, TestMachine, textOf, txn } from "./machine.test-support.ts";
+import { checkTxn } from "./txn/txn-check.ts";
 
 interface ModelEntry {
   value: string;

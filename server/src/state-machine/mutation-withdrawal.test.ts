@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { put, TestMachine } from "./machine.test-support.js";
-import { isWithdrawn, withdrawal } from "./mutation-withdrawal.js";
+import { put, TestMachine } from "./machine.test-support.ts";
+import { isWithdrawn, withdrawal } from "./mutation-withdrawal.ts";
 
 it("cancelling an unapplied mutation stores an error with a fixed message as its result", () => {
   const machine = new TestMachine();

@@ -1,6 +1,6 @@
-import type { CommandBody } from "./command.js";
-import { reject } from "./results/rejection.js";
-import type { ErrorResult, Result } from "./results/result.js";
+import type { CommandBody } from "./command.ts";
+import { reject } from "./results/rejection.ts";
+import type { ErrorResult, Result } from "./results/result.ts";
 
 /**
  * The command that cancels (withdraws) a mutation. It revokes lease 0, which never exists, so it changes

@@ -1,5 +1,5 @@
-import { Digest, PREDECESSORS_TAG, type StateHash } from "./hash.js";
-import { PREDECESSORS_MAX } from "./limits.js";
+import { Digest, PREDECESSORS_TAG, type StateHash } from "./hash.ts";
+import { PREDECESSORS_MAX } from "./limits.ts";
 
 /** The history IDs of the clusters from which this one was restored or recovered, the latest first. */
 export class Predecessors {

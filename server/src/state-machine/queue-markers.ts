@@ -1,9 +1,9 @@
-import type { Entry } from "./keys/entry.js";
-import { isNamedAfterLease, markerOf } from "./keys/etcd-contenders.js";
-import type { Key } from "./keys/key.js";
-import type { Mvcc } from "./keys/mvcc.js";
-import { loaded } from "./keys/stored-entry.js";
-import type { RangeResult } from "./results/result.js";
+import type { Entry } from "./keys/entry.ts";
+import { isNamedAfterLease, markerOf } from "./keys/etcd-contenders.ts";
+import type { Key } from "./keys/key.ts";
+import type { Mvcc } from "./keys/mvcc.ts";
+import { loaded } from "./keys/stored-entry.ts";
+import type { RangeResult } from "./results/result.ts";
 
 // Invariant: an entry stays in the queue of a lock or election until it is deleted.
 //

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { del, put, range, TestMachine } from "./machine.test-support.js";
+import { del, put, range, TestMachine } from "./machine.test-support.ts";
 
 const RAISED = 1_000_000_000;
 

@@ -1,9 +1,9 @@
-import { hexOf, StateHash } from "./hash.js";
-import { HistoryId } from "./history-id.js";
-import { MemberTable } from "./members.js";
-import { AgreedLimits } from "./space/agreed-limits.js";
-import { QuotaTable } from "./space/quota.js";
-import type { StateImage } from "./state-image.js";
+import { hexOf, StateHash } from "./hash.ts";
+import { HistoryId } from "./history-id.ts";
+import { MemberTable } from "./members.ts";
+import { AgreedLimits } from "./space/agreed-limits.ts";
+import { QuotaTable } from "./space/quota.ts";
+import type { StateImage } from "./state-image.ts";
 
 /** The cluster-wide settings in a state. */
 export type Settings = Pick<StateImage, "members" | "quotas" | "limits" | "historyId">;

@@ -1,7 +1,7 @@
-import { isInQueue } from "@quorate/common/recipes/lock-queues";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { del, put, TestMachine, txn } from "./machine.test-support.js";
+import { isInQueue } from "#common/recipes/lock-queues";
+import { del, put, TestMachine, txn } from "./machine.test-support.ts";
 
 function queue() {
   const t = new TestMachine();

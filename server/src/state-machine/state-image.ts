@@ -1,9 +1,9 @@
-import type { ClientInfo, SetMember } from "./command.js";
-import type { Change, ImageChange, ValueSummary } from "./keys/entry.js";
-import type { LeaseId } from "./leases/lease-id.js";
-import type { Result } from "./results/result.js";
-import type { Limits } from "./space/agreed-limits.js";
-import type { Quota } from "./space/quota.js";
+import type { ClientInfo, SetMember } from "./command.ts";
+import type { Change, ImageChange, ValueSummary } from "./keys/entry.ts";
+import type { LeaseId } from "./leases/lease-id.ts";
+import type { Result } from "./results/result.ts";
+import type { Limits } from "./space/agreed-limits.ts";
+import type { Quota } from "./space/quota.ts";
 
 /** The scalar fields of a state. */
 export interface StateMeta {

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import type { SetMember } from "./command.js";
-import { CHANGE_LOG_COUNT_MAX } from "./limits.js";
-import { del, put, TestMachine, txn } from "./machine.test-support.js";
-import { StateMachine } from "./state-machine.js";
+import type { SetMember } from "./command.ts";
+import { CHANGE_LOG_COUNT_MAX } from "./limits.ts";
+import { del, put, TestMachine, txn } from "./machine.test-support.ts";
+import { StateMachine } from "./state-machine.ts";
 
 const member = (memberId: number, peerAddress: string): SetMember => ({
   kind: "member",

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import type { Command, CommandBody } from "./command.js";
-import { compare, del, put, range, seeded, subtreeOf, TestMachine, txn } from "./machine.test-support.js";
+import type { Command, CommandBody } from "./command.ts";
+import { compare, del, put, range, seeded, subtreeOf, TestMachine, txn } from "./machine.test-support.ts";
 
 const KEYS = 40;
 

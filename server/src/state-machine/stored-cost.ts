@@ -1,9 +1,9 @@
-import type { CommandBody, KeyRange, TxnOperation } from "./command.js";
-import type { Key } from "./keys/key.js";
-import type { Mvcc } from "./keys/mvcc.js";
-import { valueLength } from "./keys/stored-entry.js";
-import { comparedBytes } from "./txn/compare.js";
-import { rangesOf } from "./writer.js";
+import type { CommandBody, KeyRange, TxnOperation } from "./command.ts";
+import type { Key } from "./keys/key.ts";
+import type { Mvcc } from "./keys/mvcc.ts";
+import { valueLength } from "./keys/stored-entry.ts";
+import { comparedBytes } from "./txn/compare.ts";
+import { rangesOf } from "./writer.ts";
 
 /** The maximum number of keys sampled across a command's ranges, and the minimum for each range. */
 const SAMPLED_KEYS_MAX = 512;

@@ -10,8 +10,8 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
-import { eventuallyPasses } from "../../../test/eventually.js";
-import { freeInBackground } from "./background-freeing.js";
+import { eventuallyPasses } from "../../../test/eventually.ts";
+import { freeInBackground } from "./background-freeing.ts";
 
 const folder = realpathSync(mkdtempSync(join(tmpdir(), "quorate-freeing-")));
 afterAll(() => rmSync(folder, { recursive: true }));

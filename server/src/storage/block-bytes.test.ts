@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, statfsSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { blockBytesLater, blockBytesOf } from "./block-bytes.js";
+import { blockBytesLater, blockBytesOf } from "./block-bytes.ts";
 
 it("uses the disk's block size, not a shared folder's preferred transfer size", async () => {
   expect(blockBytesOf("/shared", { bsize: 1_048_576, frsize: 4096 })).toBe(4096);

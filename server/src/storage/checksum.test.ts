@@ -1,6 +1,6 @@
 import { crc32 } from "node:zlib";
 import { expect, it } from "vitest";
-import { checksumOf } from "./checksum.js";
+import { checksumOf } from "./checksum.ts";
 
 /** A reference implementation that checksums one contiguous buffer. */
 function reference(numbers: readonly number[], ...parts: readonly Uint8Array[]): number {

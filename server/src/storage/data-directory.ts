@@ -1,12 +1,12 @@
 import { existsSync, readdirSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { makePrivateDirectory } from "@quorate/common/make-directory";
-import { syncPath } from "@quorate/common/sync-path";
-import { syncDirectory, writeDurably } from "./durable-file.js";
-import { UnusableDataDirectory } from "./errors.js";
-import { type Identity, IdentityFile } from "./identity/identity-file.js";
-import { replaceAdvice } from "./identity/member-advice.js";
-import { findOsError } from "./os-error.js";
+import { makePrivateDirectory } from "#common/make-directory";
+import { syncPath } from "#common/sync-path";
+import { syncDirectory, writeDurably } from "./durable-file.ts";
+import { UnusableDataDirectory } from "./errors.ts";
+import { type Identity, IdentityFile } from "./identity/identity-file.ts";
+import { replaceAdvice } from "./identity/member-advice.ts";
+import { findOsError } from "./os-error.ts";
 
 /** Paths inside a data directory. */
 export interface DataDirectory {

@@ -1,7 +1,7 @@
 import { renameSync, rmSync } from "node:fs";
 import { dirname } from "node:path";
-import { freeInBackground } from "./background-freeing.js";
-import { syncDirectory } from "./durable-file.js";
+import { freeInBackground } from "./background-freeing.ts";
+import { syncDirectory } from "./durable-file.ts";
 
 /** Removes a SQLite database and its auxiliary files. */
 export function removeDatabase(file: string): void {

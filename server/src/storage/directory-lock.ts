@@ -1,10 +1,10 @@
 import { dirname } from "node:path";
 import type { Database } from "better-sqlite3";
-import { createPrivately } from "./durable-file.js";
-import { UnusableDataDirectory } from "./errors.js";
-import { FilePresence } from "./file-presence.js";
-import type { Restorable } from "./kept-file.js";
-import { isSqliteBusy, openSqlite } from "./sqlite-driver.js";
+import { createPrivately } from "./durable-file.ts";
+import { UnusableDataDirectory } from "./errors.ts";
+import { FilePresence } from "./file-presence.ts";
+import type { Restorable } from "./kept-file.ts";
+import { isSqliteBusy, openSqlite } from "./sqlite-driver.ts";
 
 /** Keeps other processes from using a data directory. */
 export interface DirectoryLock extends Restorable {

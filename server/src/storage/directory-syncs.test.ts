@@ -2,9 +2,9 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { recordFileSteps } from "../../../test/file-steps.js";
-import { openDataDirectory } from "./data-directory.js";
-import { replaceDatabase } from "./database-files.js";
+import { recordFileSteps } from "../../../test/file-steps.ts";
+import { openDataDirectory } from "./data-directory.ts";
+import { replaceDatabase } from "./database-files.ts";
 
 let dir: string;
 let steps: string[];

@@ -1,8 +1,8 @@
-import { requireDiskSupport } from "./disk-support.js";
-import { openLog } from "./log/open-log.js";
-import type { NodeStorage } from "./node-storage.js";
-import { rebuildIfOld } from "./old-data/state-rebuild.js";
-import { ThreadedState } from "./state/threaded-state.js";
+import { requireDiskSupport } from "./disk-support.ts";
+import { openLog } from "./log/open-log.ts";
+import type { NodeStorage } from "./node-storage.ts";
+import { rebuildIfOld } from "./old-data/state-rebuild.ts";
+import { ThreadedState } from "./state/threaded-state.ts";
 
 /** The production storage: a segmented log, and the state in SQLite. */
 export const diskStorage: NodeStorage = {

@@ -1,6 +1,6 @@
-import { canSyncDirectories } from "./durable-file.js";
-import { UnsupportedPlatform } from "./errors.js";
-import { sqliteDriver } from "./sqlite-driver.js";
+import { canSyncDirectories } from "./durable-file.ts";
+import { UnsupportedPlatform } from "./errors.ts";
+import { sqliteDriver } from "./sqlite-driver.ts";
 
 /**
  * Checks that this machine can write a data directory. Call it before creating any file.

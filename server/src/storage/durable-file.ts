@@ -1,6 +1,6 @@
 import { closeSync, fsyncSync, openSync, rmSync, writeFileSync } from "node:fs";
-import { replaceFile } from "@quorate/common/replace-file";
-import { findOsError } from "./os-error.js";
+import { replaceFile } from "#common/replace-file";
+import { findOsError } from "./os-error.ts";
 
 /** Windows cannot, so only servers whose data is temporary run there; see `requireDiskSupport`. */
 export const canSyncDirectories = process.platform !== "win32";

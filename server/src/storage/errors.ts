@@ -1,4 +1,4 @@
-export { CorruptData } from "../codec/corrupt-data.js";
+export { CorruptData } from "../codec/corrupt-data.ts";
 
 /** The data directory belongs to another node, has an incompatible version, or is in use. */
 export class UnusableDataDirectory extends Error {

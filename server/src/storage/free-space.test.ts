@@ -1,6 +1,6 @@
 import { tmpdir } from "node:os";
 import { expect, it } from "vitest";
-import { checkFreeSpace } from "./free-space.js";
+import { checkFreeSpace } from "./free-space.ts";
 
 it("rejects a snapshot that would fill the disk", () => {
   expect(() => checkFreeSpace(tmpdir(), "a snapshot", 1)).not.toThrow();

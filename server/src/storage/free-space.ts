@@ -1,7 +1,7 @@
 import { statfsSync } from "node:fs";
-import { blockBytesOf } from "./block-bytes.js";
-import { storageBounds } from "./bounds.js";
-import { NotEnoughSpace } from "./errors.js";
+import { blockBytesOf } from "./block-bytes.ts";
+import { storageBounds } from "./bounds.ts";
+import { NotEnoughSpace } from "./errors.ts";
 
 /**
  * Checks that `bytes` more bytes fit on the disk while leaving room for the reserve and the next log segment.

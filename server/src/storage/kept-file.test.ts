@@ -1,8 +1,8 @@
 import { readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { expect, it } from "vitest";
-import { lockDirectory } from "./directory-lock.js";
-import { KeptFile } from "./kept-file.js";
-import { temporaryDirectory } from "./state/state.test-support.js";
+import { lockDirectory } from "./directory-lock.ts";
+import { KeptFile } from "./kept-file.ts";
+import { temporaryDirectory } from "./state/state.test-support.ts";
 
 const TEXT = '{ "starts": 12 }';
 

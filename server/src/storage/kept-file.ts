@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
-import { writeDurably } from "./durable-file.js";
-import { statusOf } from "./file-presence.js";
+import { writeDurably } from "./durable-file.ts";
+import { statusOf } from "./file-presence.ts";
 
 /** A file that the next start needs, and that a running node can make again. */
 export interface Restorable {

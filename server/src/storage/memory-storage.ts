@@ -1,6 +1,6 @@
-import { LogStore } from "./log/log-store.js";
-import type { NodeStorage } from "./node-storage.js";
-import { MemoryState } from "./state/memory-state.js";
+import { LogStore } from "./log/log-store.ts";
+import type { NodeStorage } from "./node-storage.ts";
+import { MemoryState } from "./state/memory-state.ts";
 
 /**
  * Storage for in-process test servers, which needs no native code. The log is on disk in a private directory,

@@ -1,6 +1,6 @@
-import type { StateStorage } from "../state-machine/index.js";
-import type { DataDirectory } from "./data-directory.js";
-import type { LogStore } from "./log/log-store.js";
+import type { StateStorage } from "../state-machine/index.ts";
+import type { DataDirectory } from "./data-directory.ts";
+import type { LogStore } from "./log/log-store.ts";
 
 /** How a node keeps its log and its state. */
 export interface NodeStorage {

@@ -1,4 +1,4 @@
-import { CorruptData, UnusableDataDirectory } from "./errors.js";
+import { CorruptData, UnusableDataDirectory } from "./errors.ts";
 
 /** Categories of operating system errors, grouped by remedy. */
 export type OsErrorKind =

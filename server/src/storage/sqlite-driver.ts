@@ -1,6 +1,6 @@
 import type Driver from "better-sqlite3";
 import type { Database, Options } from "better-sqlite3";
-import { loadSqlitePackage } from "./sqlite-package.js";
+import { loadSqlitePackage } from "./sqlite-package.ts";
 
 let driver: typeof Driver | undefined;
 

@@ -3,7 +3,7 @@ import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { loadSqlitePackage } from "./sqlite-package.js";
+import { loadSqlitePackage } from "./sqlite-package.ts";
 
 it("if the binary does not load, the error is one line with the command that compiles another", () => {
   const project = realpathSync(mkdtempSync(join(tmpdir(), "quorate sqlite-")));

@@ -1,8 +1,8 @@
 import { createRequire } from "node:module";
 import { dirname } from "node:path";
-import { shellWord } from "@quorate/common/shell-word";
 import type Driver from "better-sqlite3";
-import { SqliteMissing } from "./errors.js";
+import { shellWord } from "#common/shell-word";
+import { SqliteMissing } from "./errors.ts";
 
 /**
  * From a lock file, npm 11 runs node-gyp for better-sqlite3, although it contains its binaries. Saving it as

@@ -2,7 +2,7 @@ import { copyFileSync, mkdtempSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { openDatabase } from "./sqlite.js";
+import { openDatabase } from "./sqlite.ts";
 
 describe("openDatabase", () => {
   let folder: string;

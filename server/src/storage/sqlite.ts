@@ -1,8 +1,8 @@
 import type { Database } from "better-sqlite3";
-import { createPrivately } from "./durable-file.js";
-import { CorruptData, UnusableDataDirectory } from "./errors.js";
-import { findOsError } from "./os-error.js";
-import { isSqliteError, openSqlite } from "./sqlite-driver.js";
+import { createPrivately } from "./durable-file.ts";
+import { CorruptData, UnusableDataDirectory } from "./errors.ts";
+import { findOsError } from "./os-error.ts";
+import { isSqliteError, openSqlite } from "./sqlite-driver.ts";
 
 /**
  * Page size in bytes: entries of a few hundred bytes fill larger pages better, and a commit writes fewer of

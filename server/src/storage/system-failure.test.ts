@@ -2,10 +2,10 @@ import { chmodSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { writeDurably } from "./durable-file.js";
-import { CorruptData, UnusableDataDirectory } from "./errors.js";
-import { findOsError } from "./os-error.js";
-import { SystemFailure } from "./system-failure.js";
+import { writeDurably } from "./durable-file.ts";
+import { CorruptData, UnusableDataDirectory } from "./errors.ts";
+import { findOsError } from "./os-error.ts";
+import { SystemFailure } from "./system-failure.ts";
 
 function coded(code: string, message = "as the system says it"): Error {
   return Object.assign(new Error(message), { code });

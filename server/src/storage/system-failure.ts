@@ -1,8 +1,8 @@
 import { existsSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { removeIfPossible } from "./durable-file.js";
-import { replaceAdvice } from "./identity/member-advice.js";
-import { findOsError, type OsError, type OsErrorKind } from "./os-error.js";
+import { removeIfPossible } from "./durable-file.ts";
+import { replaceAdvice } from "./identity/member-advice.ts";
+import { findOsError, type OsError, type OsErrorKind } from "./os-error.ts";
 
 /** Size of the probe write used to diagnose a failed write: one SQLite page. */
 const PROBE_BYTES = 8_192;

@@ -1,5 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import type { handleUnaryCall, Server } from "@grpc/grpc-js";
+import type { Logger } from "pino";
 import {
   type AcquaintRequest,
   AcquaintRequestSchema,
@@ -7,11 +8,10 @@ import {
   AcquaintResponseSchema,
   grpcServiceDefinition,
   PeerService,
-} from "@quorate/proto";
-import type { Logger } from "pino";
-import type { Dialling } from "./dialling.js";
-import { type AdmissionState, type Handshake, handshakeMetadata, identify } from "./handshake.js";
-import { callOnce } from "./peer-channel.js";
+} from "#proto";
+import type { Dialling } from "./dialling.ts";
+import { type AdmissionState, type Handshake, handshakeMetadata, identify } from "./handshake.ts";
+import { callOnce } from "./peer-channel.ts";
 
 const { acquaint: method } = grpcServiceDefinition(PeerService);
 

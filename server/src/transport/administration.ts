@@ -6,9 +6,9 @@ import {
   type AdministerResponse,
   grpcServiceDefinition,
   PeerService,
-} from "@quorate/proto";
-import { type AdmissionState, checkHandshake, handshakeMetadata } from "./handshake.js";
-import type { PeerLink } from "./peer-link.js";
+} from "#proto";
+import { type AdmissionState, checkHandshake, handshakeMetadata } from "./handshake.ts";
+import type { PeerLink } from "./peer-link.ts";
 
 const { administer: method } = grpcServiceDefinition(PeerService);
 

@@ -4,7 +4,7 @@ import { connect as dial } from "node:net";
 import { Duplex } from "node:stream";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
-import { destroyWhenDead } from "./dead-connections.js";
+import { destroyWhenDead } from "./dead-connections.ts";
 
 const MINUTE_MS = 60_000;
 

@@ -1,6 +1,6 @@
 import type { Http2Session } from "node:http2";
-import { transportBounds } from "./bounds.js";
-import { bytesSentOn, ping } from "./pings.js";
+import { transportBounds } from "./bounds.ts";
+import { bytesSentOn, ping } from "./pings.ts";
 
 /** The flow-control window with which a client, such as nginx, turns flow control off. */
 const WINDOW_BYTES_MAX = 2 ** 31 - 1;

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { DialTargets } from "./dial-targets.js";
+import { DialTargets } from "./dial-targets.ts";
 
 it("reports why a dial failed, although DNS has replaced its address meanwhile", async () => {
   const lookup = async () => ["192.0.2.2"];

@@ -1,5 +1,5 @@
-import { formatAddress, hostOf, portOf } from "@quorate/common/address";
-import type { Lookup } from "./dialling.js";
+import { formatAddress, hostOf, portOf } from "#common/address";
+import type { Lookup } from "./dialling.ts";
 
 /** Replaces the host of `address` with an IP address. */
 export function withHost(address: string, ip: string): string {

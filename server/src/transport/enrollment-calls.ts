@@ -17,9 +17,9 @@ import {
   EnrollResponseSchema,
   grpcServiceDefinition,
   PeerService,
-} from "@quorate/proto";
-import type { Dialling } from "./dialling.js";
-import { callOnce } from "./peer-channel.js";
+} from "#proto";
+import type { Dialling } from "./dialling.ts";
+import { callOnce } from "./peer-channel.ts";
 
 const service = grpcServiceDefinition(PeerService);
 

@@ -13,7 +13,7 @@ import {
   recheckCertificate,
   type Timing,
   timingMismatch,
-} from "./handshake.js";
+} from "./handshake.ts";
 
 const admission: AdmissionState = {
   clusterId: 9,

@@ -1,5 +1,5 @@
-import type { ExchangeRequest } from "@quorate/proto";
-import type { IncomingCall, PeerRejection } from "./handshake.js";
+import type { ExchangeRequest } from "#proto";
+import type { IncomingCall, PeerRejection } from "./handshake.ts";
 
 /** An incoming Exchange call from a peer, over gRPC or the framed protocol. */
 export interface IncomingExchange extends IncomingCall {

@@ -1,12 +1,7 @@
 import { type handleUnaryCall, type Server, type ServiceError, status } from "@grpc/grpc-js";
-import {
-  grpcServiceDefinition,
-  type InspectRequest,
-  type InspectResponse,
-  PeerService,
-} from "@quorate/proto";
-import { type AdmissionState, handshakeMetadata, identify } from "./handshake.js";
-import type { PeerLink } from "./peer-link.js";
+import { grpcServiceDefinition, type InspectRequest, type InspectResponse, PeerService } from "#proto";
+import { type AdmissionState, handshakeMetadata, identify } from "./handshake.ts";
+import type { PeerLink } from "./peer-link.ts";
 
 const { inspect: method } = grpcServiceDefinition(PeerService);
 

@@ -1,8 +1,8 @@
 import { Server, ServerCredentials } from "@grpc/grpc-js";
 import { expect, it } from "vitest";
-import { unusedPort } from "../../../test/free-ports.js";
-import { plainDialling } from "./dialling.js";
-import { requestJoin } from "./join-call.js";
+import { unusedPort } from "../../../test/free-ports.ts";
+import { plainDialling } from "./dialling.ts";
+import { requestJoin } from "./join-call.ts";
 
 const request = { name: "n4", incarnation: "", clientEndpoint: "127.0.0.1:4", level: 14 };
 

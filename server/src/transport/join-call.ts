@@ -6,9 +6,9 @@ import {
   JoinRequestSchema,
   type JoinResponse,
   metadataNames,
-} from "@quorate/proto";
-import type { Dialling } from "./dialling.js";
-import { callOnce, callProblem, hasStatus, trailerOf } from "./peer-channel.js";
+} from "#proto";
+import type { Dialling } from "./dialling.ts";
+import { callOnce, callProblem, hasStatus, trailerOf } from "./peer-channel.ts";
 
 const { join: method } = grpcServiceDefinition(ClusterService);
 

@@ -1,6 +1,6 @@
 import type { PeerCertificate } from "node:tls";
 import { describe, expect, it } from "vitest";
-import { judgeCertificate, type KnownNames } from "./member-certificate.js";
+import { judgeCertificate, type KnownNames } from "./member-certificate.ts";
 
 const n2 = { id: 2, address: "10.0.0.2:7401", readdressed: false };
 const led: KnownNames = {

@@ -1,6 +1,6 @@
 import { checkServerIdentity, type PeerCertificate } from "node:tls";
-import { hostOf } from "@quorate/common/address";
-import { idText } from "../raft/index.js";
+import { hostOf } from "#common/address";
+import { idText } from "../raft/index.ts";
 
 /** Who a caller claims to be. */
 interface Claim {

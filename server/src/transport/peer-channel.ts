@@ -1,9 +1,9 @@
 import { Client, Metadata, type MethodDefinition, status } from "@grpc/grpc-js";
-import { connectionProblem, endingSilentConnections, unansweredWithoutTls } from "@quorate/proto";
-import { bounds } from "../bounds.js";
-import { transportBounds } from "./bounds.js";
-import { lookupProblem, withHost } from "./dial-targets.js";
-import type { Dialling } from "./dialling.js";
+import { connectionProblem, endingSilentConnections, unansweredWithoutTls } from "#proto";
+import { bounds } from "../bounds.ts";
+import { transportBounds } from "./bounds.ts";
+import { lookupProblem, withHost } from "./dial-targets.ts";
+import type { Dialling } from "./dialling.ts";
 
 /** gRPC settings of a connection between peers. */
 export const peerChannelOptions = {

@@ -1,8 +1,8 @@
 import { fromBinary } from "@bufbuild/protobuf";
-import { codecOf, PeerMessageSchema } from "@quorate/proto";
 import { expect, it } from "vitest";
-import type { Message } from "../raft/index.js";
-import { toPeerMessage, toRaftMessage } from "./peer-codec.js";
+import { codecOf, PeerMessageSchema } from "#proto";
+import type { Message } from "../raft/index.ts";
+import { toPeerMessage, toRaftMessage } from "./peer-codec.ts";
 
 const { encode } = codecOf(PeerMessageSchema);
 const answer: Message = { kind: "heartbeatResult", term: 3, readRound: 2, tick: 7 };

@@ -3,6 +3,8 @@ import { createServer, type Socket } from "node:net";
 import { Duplex } from "node:stream";
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import { type handleClientStreamingCall, Server, ServerCredentials } from "@grpc/grpc-js";
+import { pino } from "pino";
+import { expect, it, onTestFinished, vi } from "vitest";
 import {
   type ExchangeRequest,
   type ExchangeResponse,
@@ -11,17 +13,15 @@ import {
   type PeerMessage,
   PeerMessageSchema,
   PeerService,
-} from "@quorate/proto";
-import { pino } from "pino";
-import { expect, it, onTestFinished, vi } from "vitest";
-import { eventually, eventuallyPasses } from "../../../test/eventually.js";
-import { unusedPort } from "../../../test/free-ports.js";
-import { transportBounds } from "./bounds.js";
-import { type Lookup, plainDialling } from "./dialling.js";
-import { ACK, FRAMES_KEY } from "./frames/frames.js";
-import { firstStart } from "./handshake.test-support.js";
-import { type LinkOptions, PeerLink } from "./peer-link.js";
-import { SIDE_KEY } from "./side-stream.js";
+} from "#proto";
+import { eventually, eventuallyPasses } from "../../../test/eventually.ts";
+import { unusedPort } from "../../../test/free-ports.ts";
+import { transportBounds } from "./bounds.ts";
+import { type Lookup, plainDialling } from "./dialling.ts";
+import { ACK, FRAMES_KEY } from "./frames/frames.ts";
+import { firstStart } from "./handshake.test-support.ts";
+import { type LinkOptions, PeerLink } from "./peer-link.ts";
+import { SIDE_KEY } from "./side-stream.ts";
 
 function caseOf({ message }: PeerMessage): PeerMessage["message"]["case"] {
   return message.case;

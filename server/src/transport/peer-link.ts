@@ -1,5 +1,6 @@
 import type { Client, ClientWritableStream, Metadata } from "@grpc/grpc-js";
-import { hostOf } from "@quorate/common/address";
+import type { Logger } from "pino";
+import { hostOf } from "#common/address";
 import {
   type ExchangeRequest,
   type ExchangeResponse,
@@ -7,18 +8,17 @@ import {
   type PeerMessage,
   PeerService,
   type Written,
-} from "@quorate/proto";
-import type { Logger } from "pino";
-import { DialTargets } from "./dial-targets.js";
-import { type Dialling, plainDialling } from "./dialling.js";
-import { FramedCall } from "./frames/framed-call.js";
-import { FRAMES_KEY } from "./frames/frames.js";
-import { type Handshake, handshakeMetadata, isDisownedRejection, isRemoval } from "./handshake.js";
-import { grpcCall } from "./outgoing-call.js";
-import { dialledClient, peerProblem } from "./peer-channel.js";
-import { SendQueue } from "./send-queue.js";
-import { SIDE_KEY, SideStream, type Transport } from "./side-stream.js";
-import { UrgentMessages } from "./urgent-messages.js";
+} from "#proto";
+import { DialTargets } from "./dial-targets.ts";
+import { type Dialling, plainDialling } from "./dialling.ts";
+import { FramedCall } from "./frames/framed-call.ts";
+import { FRAMES_KEY } from "./frames/frames.ts";
+import { type Handshake, handshakeMetadata, isDisownedRejection, isRemoval } from "./handshake.ts";
+import { grpcCall } from "./outgoing-call.ts";
+import { dialledClient, peerProblem } from "./peer-channel.ts";
+import { SendQueue } from "./send-queue.ts";
+import { SIDE_KEY, SideStream, type Transport } from "./side-stream.ts";
+import { UrgentMessages } from "./urgent-messages.ts";
 
 const service = grpcServiceDefinition(PeerService);
 

@@ -1,10 +1,10 @@
 import { pino } from "pino";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { eventually } from "../../../test/eventually.js";
-import { plainDialling } from "./dialling.js";
-import { firstStart } from "./handshake.test-support.js";
-import { PeerLink } from "./peer-link.js";
-import { Peers } from "./peers.js";
+import { eventually } from "../../../test/eventually.ts";
+import { plainDialling } from "./dialling.ts";
+import { firstStart } from "./handshake.test-support.ts";
+import { PeerLink } from "./peer-link.ts";
+import { Peers } from "./peers.ts";
 
 /** Nothing listens at these addresses. The tests check only which links exist. */
 const nowhere = (id: number): string => `127.0.0.1:${id}`;

@@ -1,13 +1,13 @@
 import { isIP } from "node:net";
-import { hostOf } from "@quorate/common/address";
-import type { DiscoverResponse, PeerMessage, Written } from "@quorate/proto";
 import type { Logger } from "pino";
-import type { ClusterEvidence } from "./cluster-evidence.js";
-import type { Dialling } from "./dialling.js";
-import { discover } from "./enrollment-calls.js";
-import type { Caller, Handshake } from "./handshake.js";
-import { type Addresses, type LinkOptions, PeerLink } from "./peer-link.js";
-import { confirmedIp } from "./remembered-ip.js";
+import { hostOf } from "#common/address";
+import type { DiscoverResponse, PeerMessage, Written } from "#proto";
+import type { ClusterEvidence } from "./cluster-evidence.ts";
+import type { Dialling } from "./dialling.ts";
+import { discover } from "./enrollment-calls.ts";
+import type { Caller, Handshake } from "./handshake.ts";
+import { type Addresses, type LinkOptions, PeerLink } from "./peer-link.ts";
+import { confirmedIp } from "./remembered-ip.ts";
 
 /** A peer as this node dials it. */
 export interface PeerAddress {

@@ -1,6 +1,6 @@
 import { toBinary } from "@bufbuild/protobuf";
 import { BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
-import { type SendSnapshotRequest, SendSnapshotRequestSchema } from "@quorate/proto";
+import { type SendSnapshotRequest, SendSnapshotRequestSchema } from "#proto";
 
 const NOTHING = new Uint8Array(0);
 

@@ -1,7 +1,7 @@
 import type { Server as HttpServer } from "node:http";
 import type { Socket } from "node:net";
 import type { Server } from "@grpc/grpc-js";
-import type { Dialling } from "./dialling.js";
+import type { Dialling } from "./dialling.ts";
 
 /** What a port serves besides gRPC. */
 export type ExtraProtocol =

@@ -1,9 +1,9 @@
 import { promisify } from "node:util";
 import { Server, ServerCredentials } from "@grpc/grpc-js";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { type Dialling, type Lookup, plainDialling } from "./dialling.js";
-import { addDiscoveryService } from "./enrollment-calls.js";
-import { confirmedIp } from "./remembered-ip.js";
+import { type Dialling, type Lookup, plainDialling } from "./dialling.ts";
+import { addDiscoveryService } from "./enrollment-calls.ts";
+import { confirmedIp } from "./remembered-ip.ts";
 
 const ips = ["127.0.0.1", "127.0.0.2"];
 const resolving =

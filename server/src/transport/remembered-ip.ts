@@ -1,6 +1,6 @@
-import { isUnknownHost, withHost } from "./dial-targets.js";
-import type { Dialling, Lookup } from "./dialling.js";
-import { discover } from "./enrollment-calls.js";
+import { isUnknownHost, withHost } from "./dial-targets.ts";
+import type { Dialling, Lookup } from "./dialling.ts";
+import { discover } from "./enrollment-calls.ts";
 
 /** Milliseconds after which DNS counts as down. A lookup that works takes a few. */
 const DNS_DOWN_MS = 1_000;

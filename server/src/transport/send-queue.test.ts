@@ -1,8 +1,8 @@
 import { create } from "@bufbuild/protobuf";
-import { PeerMessageSchema } from "@quorate/proto";
 import { afterEach, expect, it, vi } from "vitest";
-import { transportBounds } from "./bounds.js";
-import { SendQueue } from "./send-queue.js";
+import { PeerMessageSchema } from "#proto";
+import { transportBounds } from "./bounds.ts";
+import { SendQueue } from "./send-queue.ts";
 
 afterEach(() => void vi.restoreAllMocks());
 

@@ -4,9 +4,9 @@ import { type AddressInfo, connect as dial } from "node:net";
 import { Duplex } from "node:stream";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
-import { bounds } from "../bounds.js";
-import { transportBounds } from "./bounds.js";
-import { destroyWhenStalled } from "./stall-timeout.js";
+import { bounds } from "../bounds.ts";
+import { transportBounds } from "./bounds.ts";
+import { destroyWhenStalled } from "./stall-timeout.ts";
 
 const RESPONSE = Buffer.alloc(5_000_000);
 const LINK_BYTES_PER_MS = 64;

@@ -1,6 +1,6 @@
-import type { PeerMessage, Written } from "@quorate/proto";
-import type { CallListener, OutgoingCall } from "./outgoing-call.js";
-import { SendQueue } from "./send-queue.js";
+import type { PeerMessage, Written } from "#proto";
+import type { CallListener, OutgoingCall } from "./outgoing-call.ts";
+import { SendQueue } from "./send-queue.ts";
 
 /** Milliseconds before a stream that broke is opened again. */
 const REOPEN_MS = 1_000;

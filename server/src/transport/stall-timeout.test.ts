@@ -1,8 +1,8 @@
 import { randomBytes } from "node:crypto";
 import { Writable } from "node:stream";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { bounds } from "../bounds.js";
-import { destroyWhenStalled, tolerateStall } from "./stall-timeout.js";
+import { bounds } from "../bounds.ts";
+import { destroyWhenStalled, tolerateStall } from "./stall-timeout.ts";
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());

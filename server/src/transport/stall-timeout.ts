@@ -1,9 +1,9 @@
 import type { Http2Session } from "node:http2";
 import type { Writable } from "node:stream";
-import { bounds } from "../bounds.js";
-import { transportBounds } from "./bounds.js";
-import { PIECE_BYTES_MAX, PIECE_BYTES_MIN, type WriteCallback, writeInPieces } from "./piecewise-writes.js";
-import { bytesSentOn, ping, sessionOf } from "./pings.js";
+import { bounds } from "../bounds.ts";
+import { transportBounds } from "./bounds.ts";
+import { PIECE_BYTES_MAX, PIECE_BYTES_MIN, type WriteCallback, writeInPieces } from "./piecewise-writes.ts";
+import { bytesSentOn, ping, sessionOf } from "./pings.ts";
 
 type Chunk = { readonly chunk: Buffer | string; readonly encoding: BufferEncoding };
 

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { isAcceptedStart, lineageText, parseLineage, type StartLineage, startText } from "./start-lineage.js";
+import { isAcceptedStart, lineageText, parseLineage, type StartLineage, startText } from "./start-lineage.ts";
 
 const lineage = (number: number, ...nonces: string[]): StartLineage => ({
   number,

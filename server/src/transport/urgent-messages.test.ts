@@ -1,7 +1,7 @@
 import { create } from "@bufbuild/protobuf";
-import { type PeerMessage, PeerMessageSchema } from "@quorate/proto";
 import { expect, it } from "vitest";
-import { UrgentMessages } from "./urgent-messages.js";
+import { type PeerMessage, PeerMessageSchema } from "#proto";
+import { UrgentMessages } from "./urgent-messages.ts";
 
 const HEARTBEAT_MS = 100;
 

@@ -1,5 +1,5 @@
-import type { PeerMessage, Written } from "@quorate/proto";
-import { isUrgent } from "./send-queue.js";
+import type { PeerMessage, Written } from "#proto";
+import { isUrgent } from "./send-queue.ts";
 
 /** One iteration's messages for a peer, grouped by stream. */
 export interface Sorted {

@@ -3,12 +3,12 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { parseArgs } from "node:util";
-import { root } from "../../cli/cli-run.js";
-import { inDigits, median } from "../statistics.js";
-import { table } from "../table.js";
-import { writeHistory } from "./generated-history.js";
-import { grid } from "./grid.js";
-import { faultRun, histories, type Measured } from "./histories.js";
+import { root } from "../../cli/cli-run.ts";
+import { inDigits, median } from "../statistics.ts";
+import { table } from "../table.ts";
+import { writeHistory } from "./generated-history.ts";
+import { grid } from "./grid.ts";
+import { faultRun, histories, type Measured } from "./histories.ts";
 
 const USAGE = `npm run bench -- checker [options]
   --rounds 3          histories of each kind; the medians count

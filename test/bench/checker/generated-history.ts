@@ -1,5 +1,5 @@
 import { closeSync, openSync, writeSync } from "node:fs";
-import { Random } from "../../simulator/world/random.js";
+import { Random } from "../../simulator/world/random.ts";
 
 /** A client call, with the fields of its invocation and completion records. */
 export interface Call {

@@ -1,6 +1,6 @@
-import type { HistoryShape } from "./generated-history.js";
-import type { Measured } from "./histories.js";
-import { OBJECT_KINDS, type ObjectKind } from "./objects.js";
+import type { HistoryShape } from "./generated-history.ts";
+import type { Measured } from "./histories.ts";
+import { OBJECT_KINDS, type ObjectKind } from "./objects.ts";
 
 interface Column extends Omit<HistoryShape, "next"> {
   readonly keys?: number;

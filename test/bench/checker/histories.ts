@@ -1,6 +1,6 @@
-import type { Random } from "../../simulator/world/random.js";
-import type { Call, HistoryShape } from "./generated-history.js";
-import type { ObjectKind } from "./objects.js";
+import type { Random } from "../../simulator/world/random.ts";
+import type { Call, HistoryShape } from "./generated-history.ts";
+import type { ObjectKind } from "./objects.ts";
 
 /** A history to benchmark, and its expected verdict. */
 export interface Measured extends Pick<ObjectKind, "model" | "initial"> {

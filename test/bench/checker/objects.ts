@@ -1,6 +1,6 @@
-import type { ModelName } from "@quorate/jepsen-style";
-import type { Random } from "../../simulator/world/random.js";
-import type { Call } from "./generated-history.js";
+import type { ModelName } from "#checker";
+import type { Random } from "../../simulator/world/random.ts";
+import type { Call } from "./generated-history.ts";
 
 /** A kind of object, and the model that checks it. */
 export interface ObjectKind {

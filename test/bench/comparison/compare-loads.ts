@@ -1,11 +1,11 @@
-import type { Unsupported } from "../drivers/driver.js";
-import { isSteady } from "../statistics.js";
-import { type Case, type CaseName, cases } from "./cases.js";
-import type { Contender } from "./contender.js";
-import { LoadGenerator, type Run } from "./measure.js";
-import type { Options } from "./options.js";
-import { type Outcome, outcomeOf } from "./outcome.js";
-import type { Row } from "./results.js";
+import type { Unsupported } from "../drivers/driver.ts";
+import { isSteady } from "../statistics.ts";
+import { type Case, type CaseName, cases } from "./cases.ts";
+import type { Contender } from "./contender.ts";
+import { LoadGenerator, type Run } from "./measure.ts";
+import type { Options } from "./options.ts";
+import { type Outcome, outcomeOf } from "./outcome.ts";
+import type { Row } from "./results.ts";
 
 /** Number of warm-up operations. More are added at higher concurrency, where operations are batched. */
 const WARM_UP = 10_000;

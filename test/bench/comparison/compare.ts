@@ -1,17 +1,17 @@
 import { mkdtempSync, writeFileSync } from "node:fs";
 import { cpus, tmpdir } from "node:os";
 import { join } from "node:path";
-import { findSystem } from "../systems/installed.js";
-import { baseline } from "../systems/quorate.js";
-import type { Installed } from "../systems/system.js";
-import { trials } from "../trials/trials.js";
-import { cases } from "./cases.js";
-import { compareLoads } from "./compare-loads.js";
-import { Contender } from "./contender.js";
-import { type Options, readOptions } from "./options.js";
-import { Progress, type Step } from "./progress.js";
-import { report } from "./report.js";
-import type { Results, Row, TrialRow } from "./results.js";
+import { findSystem } from "../systems/installed.ts";
+import { baseline } from "../systems/quorate.ts";
+import type { Installed } from "../systems/system.ts";
+import { trials } from "../trials/trials.ts";
+import { cases } from "./cases.ts";
+import { compareLoads } from "./compare-loads.ts";
+import { Contender } from "./contender.ts";
+import { type Options, readOptions } from "./options.ts";
+import { Progress, type Step } from "./progress.ts";
+import { report } from "./report.ts";
+import type { Results, Row, TrialRow } from "./results.ts";
 
 /** Seconds that a load generator takes to start and to warm up. */
 const WARM_UP_SECONDS = 6;

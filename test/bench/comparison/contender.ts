@@ -1,9 +1,9 @@
-import type { Driver } from "../drivers/driver.js";
-import { etcdDriver } from "../drivers/etcd.js";
-import { quorateDriver } from "../drivers/quorate.js";
-import { zookeeperDriver } from "../drivers/zookeeper.js";
-import { KEYS } from "../load/scenario.js";
-import type { Installed, System, SystemName } from "../systems/system.js";
+import type { Driver } from "../drivers/driver.ts";
+import { etcdDriver } from "../drivers/etcd.ts";
+import { quorateDriver } from "../drivers/quorate.ts";
+import { zookeeperDriver } from "../drivers/zookeeper.ts";
+import { KEYS } from "../load/scenario.ts";
+import type { Installed, System, SystemName } from "../systems/system.ts";
 
 const drivers: Readonly<Record<SystemName, Driver>> = {
   quorate: quorateDriver,

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { withSection } from "./document.js";
+import { withSection } from "./document.ts";
 
 const document = "# A\n\ntext\n\n## B\n\nold\n\n### C\n\nolder\n\n## D\n\nstays\n";
 

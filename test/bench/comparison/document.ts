@@ -1,11 +1,11 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { root } from "../../cli/cli-run.js";
-import { markdownTable } from "../../docs/markdown-table.js";
-import { trials } from "../trials/trials.js";
-import { plot } from "./plot.js";
-import { figures, memory, throughput, trial } from "./report.js";
-import type { Results, Row, TrialRow } from "./results.js";
+import { root } from "../../cli/cli-run.ts";
+import { markdownTable } from "../../docs/markdown-table.ts";
+import { trials } from "../trials/trials.ts";
+import { plot } from "./plot.ts";
+import { figures, memory, throughput, trial } from "./report.ts";
+import type { Results, Row, TrialRow } from "./results.ts";
 
 const DOCUMENT = join(root, "docs/performance.md");
 const LOADS = "## Side by side";

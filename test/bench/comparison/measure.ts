@@ -1,9 +1,9 @@
-import type { Way } from "../drivers/driver.js";
-import type { Slice, SliceResult } from "../load/loop.js";
-import { type Latencies, latenciesOf } from "../statistics.js";
-import { LineProcess } from "../systems/line-process.js";
-import type { System } from "../systems/system.js";
-import { peakBytes, processorSeconds, resetPeak } from "../systems/usage.js";
+import type { Way } from "../drivers/driver.ts";
+import type { Slice, SliceResult } from "../load/loop.ts";
+import { type Latencies, latenciesOf } from "../statistics.ts";
+import { LineProcess } from "../systems/line-process.ts";
+import type { System } from "../systems/system.ts";
+import { peakBytes, processorSeconds, resetPeak } from "../systems/usage.ts";
 
 /** The result of one measurement interval. */
 export interface Run extends Latencies {

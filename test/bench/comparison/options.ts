@@ -1,8 +1,8 @@
 import { parseArgs } from "node:util";
-import type { SystemName } from "../systems/system.js";
-import type { StormOptions } from "../trials/trial.js";
-import { type TrialName, trials } from "../trials/trials.js";
-import { type CaseName, cases } from "./cases.js";
+import type { SystemName } from "../systems/system.ts";
+import type { StormOptions } from "../trials/trial.ts";
+import { type TrialName, trials } from "../trials/trials.ts";
+import { type CaseName, cases } from "./cases.ts";
 
 const caseNames = Object.keys(cases) as CaseName[];
 const trialNames = Object.keys(trials) as TrialName[];

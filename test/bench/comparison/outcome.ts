@@ -1,4 +1,4 @@
-import type { Unsupported } from "../drivers/driver.js";
+import type { Unsupported } from "../drivers/driver.ts";
 
 /** A trial's measurements, by name. */
 export type Figures = Readonly<Record<string, number>>;

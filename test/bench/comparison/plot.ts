@@ -1,7 +1,7 @@
-import { median } from "../statistics.js";
-import type { SystemName } from "../systems/system.js";
-import { type CaseName, cases } from "./cases.js";
-import type { Results } from "./results.js";
+import { median } from "../statistics.ts";
+import type { SystemName } from "../systems/system.ts";
+import { type CaseName, cases } from "./cases.ts";
+import type { Results } from "./results.ts";
 
 const PANEL = { width: 430, height: 330, left: 62, right: 16, top: 40, bottom: 46 };
 const LEGEND_HEIGHT = 34;

@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished, vi } from "vitest";
-import { Progress } from "./progress.js";
+import { Progress } from "./progress.ts";
 
 it("gives each step its share of the remaining time, based on the pace so far", () => {
   vi.useFakeTimers();

@@ -1,4 +1,4 @@
-import type { Outcome } from "./outcome.js";
+import type { Outcome } from "./outcome.ts";
 
 /** The per-round ratios of a metric between two systems; empty if either was not measured. */
 export function ratiosOf<Of>(

@@ -1,12 +1,12 @@
-import { inDigits, median, percentile } from "../statistics.js";
-import { type Table, table } from "../table.js";
-import { trials } from "../trials/trials.js";
-import { cases } from "./cases.js";
-import type { Run } from "./measure.js";
-import { type Outcome, valuesOf } from "./outcome.js";
-import { ratiosOf } from "./ratios.js";
-import { peakBytesOf, type Results, type Row, type TrialRow } from "./results.js";
-import { verdicts } from "./verdicts.js";
+import { inDigits, median, percentile } from "../statistics.ts";
+import { type Table, table } from "../table.ts";
+import { trials } from "../trials/trials.ts";
+import { cases } from "./cases.ts";
+import type { Run } from "./measure.ts";
+import { type Outcome, valuesOf } from "./outcome.ts";
+import { ratiosOf } from "./ratios.ts";
+import { peakBytesOf, type Results, type Row, type TrialRow } from "./results.ts";
+import { verdicts } from "./verdicts.ts";
 
 /** Maximum length of a failure reason in a table. The output file has the full text. */
 const WHY_MAX = 160;

@@ -1,8 +1,8 @@
-import type { Installed } from "../systems/system.js";
-import type { TrialName } from "../trials/trials.js";
-import type { CaseName } from "./cases.js";
-import type { Run } from "./measure.js";
-import type { Figures, Outcome } from "./outcome.js";
+import type { Installed } from "../systems/system.ts";
+import type { TrialName } from "../trials/trials.ts";
+import type { CaseName } from "./cases.ts";
+import type { Run } from "./measure.ts";
+import type { Figures, Outcome } from "./outcome.ts";
 
 /** All results of a comparison, as written with `--output`. */
 export interface Results {

@@ -1,12 +1,12 @@
-import { median } from "../statistics.js";
-import type { Figures } from "../storage/figures.js";
-import type { SystemName } from "../systems/system.js";
-import { type TrialName, trials } from "../trials/trials.js";
-import { type CaseName, cases } from "./cases.js";
-import type { Run } from "./measure.js";
-import { type Outcome, valuesOf } from "./outcome.js";
-import { ratiosOf } from "./ratios.js";
-import { peakBytesOf, type Results } from "./results.js";
+import { median } from "../statistics.ts";
+import type { Figures } from "../storage/figures.ts";
+import type { SystemName } from "../systems/system.ts";
+import { type TrialName, trials } from "../trials/trials.ts";
+import { type CaseName, cases } from "./cases.ts";
+import type { Run } from "./measure.ts";
+import { type Outcome, valuesOf } from "./outcome.ts";
+import { ratiosOf } from "./ratios.ts";
+import { peakBytesOf, type Results } from "./results.ts";
 
 /** A performance target: an upper or lower bound on a measurement. */
 export interface Target {

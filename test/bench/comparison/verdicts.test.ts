@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import type { Run } from "./measure.js";
-import type { Results } from "./results.js";
-import { verdict, verdicts } from "./verdicts.js";
+import type { Run } from "./measure.ts";
+import type { Results } from "./results.ts";
+import { verdict, verdicts } from "./verdicts.ts";
 
 const run = (perSecond: number): Run => ({
   perSecond,

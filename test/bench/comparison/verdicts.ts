@@ -1,7 +1,7 @@
-import { inDigits } from "../statistics.js";
-import type { Table } from "../table.js";
-import type { Results } from "./results.js";
-import { type Target, targets } from "./targets.js";
+import { inDigits } from "../statistics.ts";
+import type { Table } from "../table.ts";
+import type { Results } from "./results.ts";
+import { type Target, targets } from "./targets.ts";
 
 /** Tabulates the measured value and any shortfall for each target whose case or trial was run. */
 export function verdicts(results: Results): Table {

@@ -1,7 +1,7 @@
 // The client of a count. It makes one call at a time, and tells all processes where each window begins and
 // ends. Its timers follow the virtual clock.
 import { setTimeout as sleep } from "node:timers/promises";
-import { type CallName, type ClientTask, WARM_UP_WINDOWS, WINDOW_CALLS, WINDOW_SIGNAL } from "./plan.js";
+import { type CallName, type ClientTask, WARM_UP_WINDOWS, WINDOW_CALLS, WINDOW_SIGNAL } from "./plan.ts";
 
 const KEY = "/bench/key";
 const VALUE = new Uint8Array(256).fill(118);
@@ -11,7 +11,7 @@ const SETTLE_MS = 2;
 const START_MS = 1_000;
 
 const task: ClientTask = JSON.parse(process.argv[2] ?? "");
-const sdk: typeof import("@quorate/sdk") = await import(task.sdk);
+const sdk: typeof import("#sdk") = await import(task.sdk);
 await sleep(START_MS);
 const client = await sdk.connect(task.leaderEndpoint);
 const calls: Record<CallName, () => Promise<unknown>> = {

@@ -1,11 +1,11 @@
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { parseArgs } from "node:util";
-import { root } from "../../cli/cli-run.js";
-import { compileLibraries } from "./counted-process.js";
-import { measure, SERVER } from "./measure.js";
-import { callNames, roles } from "./plan.js";
-import { countTable, functionList } from "./report.js";
+import { root } from "../../cli/cli-run.ts";
+import { compileLibraries } from "./counted-process.ts";
+import { measure, SERVER } from "./measure.ts";
+import { callNames, roles } from "./plan.ts";
+import { countTable, functionList } from "./report.ts";
 
 const USAGE = `npm run bench -- count [options]
   --calls LIST        some of ${callNames}; compare only counts of the same list

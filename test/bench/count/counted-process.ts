@@ -3,11 +3,11 @@ import { once } from "node:events";
 import { closeSync, mkdirSync, openSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { root } from "../../cli/cli-run.js";
-import { run } from "../storage/programs.js";
-import { spawnFollower } from "../systems/follower.js";
-import { type Plan, WARM_UP_WINDOWS } from "./plan.js";
-import { type Profile, parseCodeMap, parseProfile } from "./profile.js";
+import { root } from "../../cli/cli-run.ts";
+import { run } from "../storage/programs.ts";
+import { spawnFollower } from "../systems/follower.ts";
+import { type Plan, WARM_UP_WINDOWS } from "./plan.ts";
+import { type Profile, parseCodeMap, parseProfile } from "./profile.ts";
 
 const CALLGRIND = [
   ...["valgrind", "--quiet", "--tool=callgrind", "--vgdb=no", "--instr-atstart=no"],
@@ -69,7 +69,7 @@ export class CountedProcess implements AsyncDisposable {
       COUNT_WARM_UP_WINDOWS: String(WARM_UP_WINDOWS * plan.calls.length),
     };
     const tool = plan.roles.some((role) => role === name) ? CALLGRIND : [];
-    const node = [process.execPath, ...V8_FLAGS, "--import", import.meta.resolve("./meter.js")];
+    const node = [process.execPath, ...V8_FLAGS, "--import", import.meta.resolve("./meter.ts")];
     const log = openSync(join(this.#dir, "log"), "a");
     this.#child = spawnFollower([...tool, ...node, ...args], {
       cwd: this.#dir,

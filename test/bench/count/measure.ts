@@ -3,16 +3,16 @@ import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import { freePorts } from "../../free-ports.js";
-import { sdkUrlOf } from "../systems/sdk-url.js";
-import { CountedProcess, ring } from "./counted-process.js";
-import type { CallName, ClientTask, Plan, Role } from "./plan.js";
-import type { Profile } from "./profile.js";
+import { freePorts } from "../../free-ports.ts";
+import { sdkUrlOf } from "../systems/sdk-url.ts";
+import { CountedProcess, ring } from "./counted-process.ts";
+import type { CallName, ClientTask, Plan, Role } from "./plan.ts";
+import type { Profile } from "./profile.ts";
 
 /** The server's program in a checkout. */
 export const SERVER = "server/bundle/main.js";
 
-const CLIENT = fileURLToPath(import.meta.resolve("./client.js"));
+const CLIENT = fileURLToPath(import.meta.resolve("./client.ts"));
 const nodes = ring.filter((name) => name !== "client");
 type NodeName = (typeof nodes)[number];
 const listeners = ["client", "peer", "http"] as const;

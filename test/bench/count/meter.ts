@@ -4,7 +4,7 @@ import { writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { GCProfiler, getHeapStatistics, setFlagsFromString } from "node:v8";
 import { isMainThread } from "node:worker_threads";
-import { WINDOW_SIGNAL } from "./plan.js";
+import { WINDOW_SIGNAL } from "./plan.ts";
 
 function* markWindows(): Generator<void, never> {
   const { COUNT_ADDON = "", COUNT_WARM_UP_WINDOWS } = process.env;

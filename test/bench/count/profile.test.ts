@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { parseCodeMap, parseProfile } from "./profile.js";
+import { parseCodeMap, parseProfile } from "./profile.ts";
 
 const nameAt = parseCodeMap(`1000 20 JS:^put file:///app/client.js:3:1
 0x2000 20 JS:*put file:///app/client.js:3:1

@@ -1,7 +1,7 @@
-import { inDigits } from "../statistics.js";
-import { table } from "../table.js";
-import type { Count } from "./measure.js";
-import { WINDOW_CALLS } from "./plan.js";
+import { inDigits } from "../statistics.ts";
+import { table } from "../table.ts";
+import type { Count } from "./measure.ts";
+import { WINDOW_CALLS } from "./plan.ts";
 
 /** C++ names can fill several lines. */
 const NAME_LENGTH_MAX = 120;

@@ -1,5 +1,5 @@
-import type { CaseName } from "../comparison/cases.js";
-import type { Target } from "../load/scenario.js";
+import type { CaseName } from "../comparison/cases.ts";
+import type { Target } from "../load/scenario.ts";
 
 /** The parameters of a load generator. */
 export interface Assignment extends Target {

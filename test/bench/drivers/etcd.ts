@@ -1,12 +1,12 @@
 import { create } from "@bufbuild/protobuf";
-import { grpcServiceDefinition } from "@quorate/proto";
-import { KV, PutRequestSchema } from "@quorate/proto/etcd";
-import { forEach } from "../load/loop.js";
-import { keyAt, STREAMS_MAX, VALUE } from "../load/scenario.js";
-import { UnaryConnection } from "../load/unary-connection.js";
-import type { Driver } from "./driver.js";
-import { goClient } from "./go-client.js";
-import { BARE_CLIENT, nodeProgram } from "./node-program.js";
+import { grpcServiceDefinition } from "#proto";
+import { KV, PutRequestSchema } from "#proto/etcd";
+import { forEach } from "../load/loop.ts";
+import { keyAt, STREAMS_MAX, VALUE } from "../load/scenario.ts";
+import { UnaryConnection } from "../load/unary-connection.ts";
+import type { Driver } from "./driver.ts";
+import { goClient } from "./go-client.ts";
+import { BARE_CLIENT, nodeProgram } from "./node-program.ts";
 
 const kv = grpcServiceDefinition(KV);
 const [put, get] = [goClient("put"), goClient("get")];

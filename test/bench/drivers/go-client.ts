@@ -1,9 +1,9 @@
 import { execFileSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { root } from "../../cli/cli-run.js";
-import { goEnvironment, hasGoClient } from "../../etcd/ecosystem/clients/clients.js";
-import type { Way } from "./driver.js";
+import { root } from "../../cli/cli-run.ts";
+import { goEnvironment, hasGoClient } from "../../etcd/ecosystem/clients/clients.ts";
+import type { Way } from "./driver.ts";
 
 /** Generates load with etcd's Go client, against the leader's etcd port. */
 export function goClient(scenario: string): Way {

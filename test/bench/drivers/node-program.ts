@@ -1,5 +1,5 @@
 import { fileURLToPath } from "node:url";
-import type { Way } from "./driver.js";
+import type { Way } from "./driver.ts";
 
 const PROGRAM = fileURLToPath(new URL("../load/program.js", import.meta.url));
 

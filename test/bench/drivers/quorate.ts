@@ -1,8 +1,8 @@
-import { connect } from "@quorate/sdk";
-import { keyAt, sdkOptionsOf, VALUE } from "../load/scenario.js";
-import type { Driver, Way } from "./driver.js";
-import { goClient } from "./go-client.js";
-import { BARE_CLIENT, nodeProgram } from "./node-program.js";
+import { connect } from "#sdk";
+import { keyAt, sdkOptionsOf, VALUE } from "../load/scenario.ts";
+import type { Driver, Way } from "./driver.ts";
+import { goClient } from "./go-client.ts";
+import { BARE_CLIENT, nodeProgram } from "./node-program.ts";
 
 /** Runs a scenario through the SDK with default options. */
 export const throughSdk = (scenario: string): Way => nodeProgram("quorate", scenario, "the SDK");

@@ -2,9 +2,9 @@ import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { root } from "../../cli/cli-run.js";
-import { CLASS_PATH, JAVA } from "../systems/zookeeper.js";
-import type { Driver, Way } from "./driver.js";
+import { root } from "../../cli/cli-run.ts";
+import { CLASS_PATH, JAVA } from "../systems/zookeeper.ts";
+import type { Driver, Way } from "./driver.ts";
 
 const run = promisify(execFile);
 const SOURCE = join(root, "test/bench/load/ZooKeeperLoad.java");

@@ -3,16 +3,16 @@ import { mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { create } from "@bufbuild/protobuf";
-import { grpcServiceDefinition } from "@quorate/proto";
-import { KV, TxnRequestSchema } from "@quorate/proto/etcd";
-import { connect } from "@quorate/sdk";
-import { times } from "../load/loop.js";
-import { VALUE } from "../load/scenario.js";
-import { UnaryConnection } from "../load/unary-connection.js";
-import { run } from "../storage/programs.js";
-import type { Installed, System } from "../systems/system.js";
-import type { CommandName, Row } from "./rows.js";
-import type { OpenRow, Runner } from "./turns.js";
+import { grpcServiceDefinition } from "#proto";
+import { KV, TxnRequestSchema } from "#proto/etcd";
+import { connect } from "#sdk";
+import { times } from "../load/loop.ts";
+import { VALUE } from "../load/scenario.ts";
+import { UnaryConnection } from "../load/unary-connection.ts";
+import { run } from "../storage/programs.ts";
+import type { Installed, System } from "../systems/system.ts";
+import type { CommandName, Row } from "./rows.ts";
+import type { OpenRow, Runner } from "./turns.ts";
 
 const DIRECTORY = "/app";
 /** The start of each key's last part. No value contains it, so it counts the keys in a listing. */

@@ -1,15 +1,15 @@
 import { resolve } from "node:path";
 import { parseArgs } from "node:util";
-import { CLI } from "../../cli/cli-run.js";
-import { markdownTable } from "../../docs/markdown-table.js";
-import { oneOf, positive } from "../comparison/options.js";
-import { installedEtcd } from "../systems/etcd.js";
-import { findSystem } from "../systems/installed.js";
-import { baseline } from "../systems/quorate.js";
-import type { Installed } from "../systems/system.js";
-import { CommandRunner } from "./command-runner.js";
-import { RecipeRunner } from "./recipe-runner.js";
-import { featureTable, type Result } from "./report.js";
+import { CLI } from "../../cli/cli-run.ts";
+import { markdownTable } from "../../docs/markdown-table.ts";
+import { oneOf, positive } from "../comparison/options.ts";
+import { installedEtcd } from "../systems/etcd.ts";
+import { findSystem } from "../systems/installed.ts";
+import { baseline } from "../systems/quorate.ts";
+import type { Installed } from "../systems/system.ts";
+import { CommandRunner } from "./command-runner.ts";
+import { RecipeRunner } from "./recipe-runner.ts";
+import { featureTable, type Result } from "./report.ts";
 import {
   type CommandName,
   commands,
@@ -20,8 +20,8 @@ import {
   type Row,
   recipes,
   rowsOf,
-} from "./rows.js";
-import { inTurns, NO_EQUIVALENT, type Runner, type Timing } from "./turns.js";
+} from "./rows.ts";
+import { inTurns, NO_EQUIVALENT, type Runner, type Timing } from "./turns.ts";
 
 const recipeNames = Object.keys(recipes) as RecipeName[];
 const commandNames = Object.keys(commands) as CommandName[];

@@ -1,12 +1,12 @@
 import { tmpdir } from "node:os";
 import { fileURLToPath } from "node:url";
-import { compiledGo } from "../drivers/go-client.js";
-import type { SliceResult } from "../load/loop.js";
-import { median } from "../statistics.js";
-import { LineProcess } from "../systems/line-process.js";
-import type { System } from "../systems/system.js";
-import { features, type RecipeName, type Row } from "./rows.js";
-import type { OpenRow, Runner } from "./turns.js";
+import { compiledGo } from "../drivers/go-client.ts";
+import type { SliceResult } from "../load/loop.ts";
+import { median } from "../statistics.ts";
+import { LineProcess } from "../systems/line-process.ts";
+import type { System } from "../systems/system.ts";
+import { features, type RecipeName, type Row } from "./rows.ts";
+import type { OpenRow, Runner } from "./turns.ts";
 
 const PROGRAM = fileURLToPath(new URL("../load/recipe-program.js", import.meta.url));
 /** A load generator that is silent for this long after the end of its slice is stuck. */

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { featureTable } from "./report.js";
-import { rowsOf } from "./rows.js";
-import { NO_EQUIVALENT } from "./turns.js";
+import { featureTable } from "./report.ts";
+import { rowsOf } from "./rows.ts";
+import { NO_EQUIVALENT } from "./turns.ts";
 
 const systems = [
   { name: "quorate", title: "Quorate" },

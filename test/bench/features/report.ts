@@ -1,10 +1,10 @@
-import type { Outcome } from "../comparison/outcome.js";
-import { ratiosOf } from "../comparison/ratios.js";
-import { verdict } from "../comparison/verdicts.js";
-import { inDigits, median } from "../statistics.js";
-import type { Installed } from "../systems/system.js";
-import type { Table } from "../table.js";
-import { features, loadOf, type Row } from "./rows.js";
+import type { Outcome } from "../comparison/outcome.ts";
+import { ratiosOf } from "../comparison/ratios.ts";
+import { verdict } from "../comparison/verdicts.ts";
+import { inDigits, median } from "../statistics.ts";
+import type { Installed } from "../systems/system.ts";
+import type { Table } from "../table.ts";
+import { features, loadOf, type Row } from "./rows.ts";
 
 /** Ten times the data may cost twelve times as much. */
 const GROWTH_MARGIN = 1.2;

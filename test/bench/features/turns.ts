@@ -1,7 +1,7 @@
-import type { Outcome } from "../comparison/outcome.js";
-import type { Unsupported } from "../drivers/driver.js";
-import { isSteady } from "../statistics.js";
-import type { FeatureName, Row } from "./rows.js";
+import type { Outcome } from "../comparison/outcome.ts";
+import type { Unsupported } from "../drivers/driver.ts";
+import { isSteady } from "../statistics.ts";
+import type { FeatureName, Row } from "./rows.ts";
 
 /** The outcome of a system that lacks a feature. Any other reason for an unmeasured row is a failure. */
 export const NO_EQUIVALENT: Unsupported = { unmeasured: "no equivalent" };

@@ -1,8 +1,8 @@
 import type { Message } from "@bufbuild/protobuf";
-import type { GrpcMethod } from "@quorate/proto";
-import { timed } from "./loop.js";
-import { type Scenario, STREAMS_MAX } from "./scenario.js";
-import { UnaryConnection } from "./unary-connection.js";
+import type { GrpcMethod } from "#proto";
+import { timed } from "./loop.ts";
+import { type Scenario, STREAMS_MAX } from "./scenario.ts";
+import { UnaryConnection } from "./unary-connection.ts";
 
 /**
  * Makes unary calls without a client library, so that only the servers are measured. `requestOf` receives the

@@ -1,13 +1,7 @@
 import { create } from "@bufbuild/protobuf";
-import { grpcServiceDefinition } from "@quorate/proto";
-import {
-  KV,
-  Lease,
-  LeaseGrantRequestSchema,
-  PutRequestSchema,
-  RangeRequestSchema,
-} from "@quorate/proto/etcd";
-import { bareCalls } from "./bare-calls.js";
+import { grpcServiceDefinition } from "#proto";
+import { KV, Lease, LeaseGrantRequestSchema, PutRequestSchema, RangeRequestSchema } from "#proto/etcd";
+import { bareCalls } from "./bare-calls.ts";
 import {
   beforeFirstKey,
   DIRECTORY,
@@ -16,7 +10,7 @@ import {
   type Scenario,
   VALUE,
   WHOLE_LIST,
-} from "./scenario.js";
+} from "./scenario.ts";
 
 const kv = grpcServiceDefinition(KV);
 const put = create(PutRequestSchema, { key: Buffer.from(keyAt(0)), value: VALUE });

@@ -4,8 +4,8 @@
 
 import { subscribe } from "node:diagnostics_channel";
 import { createInterface } from "node:readline";
-import { forEach } from "./loop.js";
-import { sdkOf } from "./scenario.js";
+import { forEach } from "./loop.ts";
+import { sdkOf } from "./scenario.ts";
 
 const CONNECTING = 32;
 

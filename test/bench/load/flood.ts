@@ -5,9 +5,9 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { create } from "@bufbuild/protobuf";
-import { PutRequestSchema } from "@quorate/proto";
-import { type LightSession, openLightSessions } from "./light-session.js";
-import { keyAt, VALUE } from "./scenario.js";
+import { PutRequestSchema } from "#proto";
+import { type LightSession, openLightSessions } from "./light-session.ts";
+import { keyAt, VALUE } from "./scenario.ts";
 
 const SESSIONS = 20;
 /**

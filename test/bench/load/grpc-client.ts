@@ -1,6 +1,6 @@
 import type { Message } from "@bufbuild/protobuf";
 import { Client, type ClientDuplexStream, credentials, Metadata } from "@grpc/grpc-js";
-import type { GrpcMethod } from "@quorate/proto";
+import type { GrpcMethod } from "#proto";
 
 /** Maximum message size in bytes. etcd's API returns a whole range in one response. */
 const MESSAGE_BYTES_MAX = 268_435_456;

@@ -9,10 +9,10 @@ import { readFileSync } from "node:fs";
 import type { Socket } from "node:net";
 import { createInterface } from "node:readline";
 import tls from "node:tls";
-import type { Quorate } from "@quorate/sdk";
-import { eventually, sleep } from "../../eventually.js";
-import { forEach } from "./loop.js";
-import { sdkOf } from "./scenario.js";
+import type { Quorate } from "#sdk";
+import { eventually, sleep } from "../../eventually.ts";
+import { forEach } from "./loop.ts";
+import { sdkOf } from "./scenario.ts";
 
 const CONNECTING = 4;
 /** The application's pause after a failure, as in etcd-holders.go. */

@@ -1,6 +1,6 @@
-import type { Quorate } from "@quorate/sdk";
-import { eventually } from "../../eventually.js";
-import { forEach } from "./loop.js";
+import type { Quorate } from "#sdk";
+import { eventually } from "../../eventually.ts";
+import { forEach } from "./loop.ts";
 
 const CONNECTING = 4;
 const KEY = "/bench/idle/key";

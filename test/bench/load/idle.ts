@@ -2,8 +2,8 @@
 // once all clients wait. For each line on stdin, it verifies that they are still served, and prints another.
 
 import { createInterface } from "node:readline";
-import { IdleFleet } from "./idle-fleet.js";
-import { sdkOf } from "./scenario.js";
+import { IdleFleet } from "./idle-fleet.ts";
+import { sdkOf } from "./scenario.ts";
 
 const [count = "", endpoints = "", watchEvery = "", sdk] = process.argv.slice(2);
 const { connect } = await sdkOf({ sdk });

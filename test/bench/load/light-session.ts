@@ -12,16 +12,16 @@ import {
   type SessionRequest,
   SessionRequestSchema,
   SessionService,
-} from "@quorate/proto";
-import { framed, MESSAGE_HEAD } from "./framing.js";
-import { forEach } from "./loop.js";
-import { type Access, tokenHeader } from "./scenario.js";
+} from "#proto";
+import { framed, MESSAGE_HEAD } from "./framing.ts";
+import { forEach } from "./loop.ts";
+import { type Access, tokenHeader } from "./scenario.ts";
 
 const method = grpcServiceDefinition(SessionService).connect;
 const HEADERS = { ":method": "POST", ":path": method.path, "content-type": "application/grpc" };
 /** The longest pause before a reconnect or a retry, in milliseconds. */
 const PAUSE_MS = 500;
-const RETRIED = new Set([ErrorCode.NO_QUORUM, ErrorCode.OUTCOME_UNKNOWN, ErrorCode.UNAVAILABLE]);
+const RETRIED = new Set<ErrorCode>([ErrorCode.NO_QUORUM, ErrorCode.OUTCOME_UNKNOWN, ErrorCode.UNAVAILABLE]);
 /** Number of sessions opened concurrently. */
 const OPENING = 16;
 

@@ -1,9 +1,9 @@
 // The load generator process: `node program.js quorate|etcd SCENARIO ASSIGNMENT_JSON`.
 
-import type { Assignment } from "../drivers/driver.js";
-import { etcdScenarios } from "./etcd.js";
-import { serveSlices } from "./loop.js";
-import { quorateScenarios } from "./quorate.js";
+import type { Assignment } from "../drivers/driver.ts";
+import { etcdScenarios } from "./etcd.ts";
+import { serveSlices } from "./loop.ts";
+import { quorateScenarios } from "./quorate.ts";
 
 const [system = "", name = "", json = ""] = process.argv.slice(2);
 const assignment = JSON.parse(json) as Assignment;

@@ -7,11 +7,11 @@ import {
   LeaseService,
   ListRequestSchema,
   PutRequestSchema,
-} from "@quorate/proto";
-import type { Lock, Quorate } from "@quorate/sdk";
-import { bareCalls } from "./bare-calls.js";
-import { openLightSessions } from "./light-session.js";
-import { timed } from "./loop.js";
+} from "#proto";
+import type { Lock, Quorate } from "#sdk";
+import { bareCalls } from "./bare-calls.ts";
+import { openLightSessions } from "./light-session.ts";
+import { timed } from "./loop.ts";
 import {
   beforeFirstKey,
   DIRECTORY,
@@ -24,7 +24,7 @@ import {
   type Target,
   VALUE,
   WHOLE_LIST,
-} from "./scenario.js";
+} from "./scenario.ts";
 
 const KEY = keyAt(0);
 const LOCK = `/bench/lock/${process.pid}`;

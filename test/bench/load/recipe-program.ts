@@ -5,10 +5,10 @@
 // A wrong result ends the process.
 
 import { createInterface } from "node:readline";
-import type { Quorate } from "@quorate/sdk";
-import { runSlice, times } from "./loop.js";
-import { type RecipeLoad, recipeLoads } from "./recipes.js";
-import { sdkOf, type Target } from "./scenario.js";
+import type { Quorate } from "#sdk";
+import { runSlice, times } from "./loop.ts";
+import { type RecipeLoad, recipeLoads } from "./recipes.ts";
+import { sdkOf, type Target } from "./scenario.ts";
 
 /** All clients share one event loop, which a large row keeps busy for longer than the default timeouts. */
 const PATIENCE_MS = 60_000;

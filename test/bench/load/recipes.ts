@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import type { Quorate, Registration } from "@quorate/sdk";
-import type { RecipeName } from "../features/rows.js";
-import { forEach, timed, times, type Work } from "./loop.js";
-import { LEASE_TTL_SECONDS, STREAMS_MAX, VALUE } from "./scenario.js";
+import type { Quorate, Registration } from "#sdk";
+import type { RecipeName } from "../features/rows.ts";
+import { forEach, timed, times, type Work } from "./loop.ts";
+import { LEASE_TTL_SECONDS, STREAMS_MAX, VALUE } from "./scenario.ts";
 
 /** What a recipe is set up with. */
 interface Setting {

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
-import type { ConnectOptions } from "@quorate/sdk";
-import type { Work } from "./loop.js";
+import type { ConnectOptions } from "#sdk";
+import type { Work } from "./loop.ts";
 
 /** The system that a scenario runs against. */
 export interface Target {
@@ -34,7 +34,7 @@ export function tokenHeader(path: string, { token }: Access): readonly [name: st
   return path.startsWith("/etcdserverpb.") ? ["token", token] : ["authorization", `Bearer ${token}`];
 }
 
-export type Sdk = typeof import("@quorate/sdk");
+export type Sdk = typeof import("#sdk");
 
 /** Loads the SDK that belongs to a target. */
 export function sdkOf({ sdk }: Pick<Target, "sdk">): Promise<Sdk> {

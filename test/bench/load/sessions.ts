@@ -4,8 +4,8 @@
 
 import { createInterface } from "node:readline";
 import { create } from "@bufbuild/protobuf";
-import { PutRequestSchema } from "@quorate/proto";
-import { type LightSession, openLightSessions } from "./light-session.js";
+import { PutRequestSchema } from "#proto";
+import { type LightSession, openLightSessions } from "./light-session.ts";
 
 const [count = "", endpoints = ""] = process.argv.slice(2);
 const sessions = await openLightSessions(endpoints.split(","), Number(count));

@@ -3,7 +3,7 @@ import { createServer, type ServerHttp2Stream } from "node:http2";
 import type { AddressInfo } from "node:net";
 import { buffer } from "node:stream/consumers";
 import { expect, it, onTestFinished } from "vitest";
-import { UnaryConnection } from "./unary-connection.js";
+import { UnaryConnection } from "./unary-connection.ts";
 
 /** Starts a node:http2 server, which validates every frame and header, and returns its address. */
 async function serve(answer: (stream: ServerHttp2Stream, body: Buffer) => void): Promise<string> {

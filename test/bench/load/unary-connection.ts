@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { connect, type Socket } from "node:net";
 import { connect as connectSecurely } from "node:tls";
-import { framed } from "./framing.js";
-import { type Access, tokenHeader } from "./scenario.js";
+import { framed } from "./framing.ts";
+import { type Access, tokenHeader } from "./scenario.ts";
 
 /** Length of the header of an HTTP/2 frame, in bytes. */
 const FRAME_HEAD = 9;

@@ -1,10 +1,10 @@
-import { sleep } from "../../eventually.js";
-import { type Latencies, latenciesOf } from "../statistics.js";
-import type { Figures } from "./figures.js";
-import { OBJECTS_END, OBJECTS_START, objectKey, SMALL_KEY } from "./objects.js";
-import { compiled, run } from "./programs.js";
-import { elapsedMs, StoreClient } from "./store-client.js";
-import type { StoreNode } from "./store-node.js";
+import { sleep } from "../../eventually.ts";
+import { type Latencies, latenciesOf } from "../statistics.ts";
+import type { Figures } from "./figures.ts";
+import { OBJECTS_END, OBJECTS_START, objectKey, SMALL_KEY } from "./objects.ts";
+import { compiled, run } from "./programs.ts";
+import { elapsedMs, StoreClient } from "./store-client.ts";
+import type { StoreNode } from "./store-node.ts";
 
 const GETS = 500;
 const PAGE_KEYS = 500n;

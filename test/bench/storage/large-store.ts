@@ -1,13 +1,13 @@
 import { join } from "node:path";
-import { sleep } from "../../eventually.js";
-import { anonymousBytes, endedChildrenSeconds, processorSeconds } from "../systems/usage.js";
-import { coldReads } from "./cold-reads.js";
-import type { Figures, Measure } from "./figures.js";
-import { checkObjects, fillAndChurn, OBJECTS_PER_MB, SMALL_KEY } from "./objects.js";
-import type { Product } from "./products.js";
-import { run } from "./programs.js";
-import { elapsedMs } from "./store-client.js";
-import { StoreNode } from "./store-node.js";
+import { sleep } from "../../eventually.ts";
+import { anonymousBytes, endedChildrenSeconds, processorSeconds } from "../systems/usage.ts";
+import { coldReads } from "./cold-reads.ts";
+import type { Figures, Measure } from "./figures.ts";
+import { checkObjects, fillAndChurn, OBJECTS_PER_MB, SMALL_KEY } from "./objects.ts";
+import type { Product } from "./products.ts";
+import { run } from "./programs.ts";
+import { elapsedMs } from "./store-client.ts";
+import { StoreNode } from "./store-node.ts";
 
 const MIB = 1_048_576;
 const SAMPLE_MS = 50;

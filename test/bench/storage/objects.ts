@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
-import { forEach } from "../load/loop.js";
-import type { StoreClient } from "./store-client.js";
+import { forEach } from "../load/loop.ts";
+import type { StoreClient } from "./store-client.ts";
 
 /** Value sizes are log-uniform between 2 and 20 kB (7.8 kB on average), to model Kubernetes objects. */
 export const OBJECTS_PER_MB = 128;

@@ -1,6 +1,6 @@
 import { join } from "node:path";
-import { nodeFlags } from "@quorate/common/node-flags";
-import { CLI, root } from "../../cli/cli-run.js";
+import { nodeFlags } from "#common/node-flags";
+import { CLI, root } from "../../cli/cli-run.ts";
 
 /** The name, data directory and `host:port` addresses of a node. */
 export interface Place {

@@ -2,8 +2,8 @@ import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { root } from "../../cli/cli-run.js";
-import { spawnFollower } from "../systems/follower.js";
+import { root } from "../../cli/cli-run.ts";
+import { spawnFollower } from "../systems/follower.ts";
 
 /**
  * Runs a command and returns its output.

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { type StorageResults, storageSection, storageTable } from "./report.js";
+import { type StorageResults, storageSection, storageTable } from "./report.ts";
 
 const results: StorageResults = {
   date: "2026-01-01T00:00:00Z",

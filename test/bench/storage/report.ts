@@ -1,11 +1,11 @@
-import { markdownTable } from "../../docs/markdown-table.js";
-import { measuredOn } from "../comparison/document.js";
-import type { Results } from "../comparison/results.js";
-import { storageTargets } from "../comparison/targets.js";
-import { verdict } from "../comparison/verdicts.js";
-import { inDigits } from "../statistics.js";
-import type { Table } from "../table.js";
-import { type Figure, type Figures, figures, type StorageCase } from "./figures.js";
+import { markdownTable } from "../../docs/markdown-table.ts";
+import { measuredOn } from "../comparison/document.ts";
+import type { Results } from "../comparison/results.ts";
+import { storageTargets } from "../comparison/targets.ts";
+import { verdict } from "../comparison/verdicts.ts";
+import { inDigits } from "../statistics.ts";
+import type { Table } from "../table.ts";
+import { type Figure, type Figures, figures, type StorageCase } from "./figures.ts";
 
 /** A run of the storage benchmark, as written with `--output`. */
 export interface StorageResults extends Pick<Results, "date" | "machine"> {

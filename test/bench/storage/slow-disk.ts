@@ -1,13 +1,13 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { sleep } from "../../eventually.js";
-import { median } from "../statistics.js";
-import { GapMeter, lengthMs } from "../trials/gap-meter.js";
-import type { Figures, Measure } from "./figures.js";
-import type { Product } from "./products.js";
-import { compiled } from "./programs.js";
-import { elapsedMs } from "./store-client.js";
-import { StoreNode } from "./store-node.js";
+import { sleep } from "../../eventually.ts";
+import { median } from "../statistics.ts";
+import { GapMeter, lengthMs } from "../trials/gap-meter.ts";
+import type { Figures, Measure } from "./figures.ts";
+import type { Product } from "./products.ts";
+import { compiled } from "./programs.ts";
+import { elapsedMs } from "./store-client.ts";
+import { StoreNode } from "./store-node.ts";
 
 const SYNC_MS = 50;
 /** Request interval: 25 requests of each kind per second. */

@@ -1,10 +1,10 @@
 import { randomBytes } from "node:crypto";
-import { forEach } from "../load/loop.js";
-import type { Measure } from "./figures.js";
-import { peakMiBDuring } from "./large-store.js";
-import { objectKey } from "./objects.js";
-import type { Product } from "./products.js";
-import { StoreNode } from "./store-node.js";
+import { forEach } from "../load/loop.ts";
+import type { Measure } from "./figures.ts";
+import { peakMiBDuring } from "./large-store.ts";
+import { objectKey } from "./objects.ts";
+import type { Product } from "./products.ts";
+import { StoreNode } from "./store-node.ts";
 
 const KEYS_PER_TRANSACTION = 100;
 const IN_FLIGHT = 8;

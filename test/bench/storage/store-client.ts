@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
-import { grpcServiceDefinition } from "@quorate/proto";
+import { grpcServiceDefinition } from "#proto";
 import {
   CompactionRequestSchema,
   KV,
@@ -13,8 +13,8 @@ import {
   type RangeResponse,
   StatusRequestSchema,
   TxnRequestSchema,
-} from "@quorate/proto/etcd";
-import { GrpcClient } from "../load/grpc-client.js";
+} from "#proto/etcd";
+import { GrpcClient } from "../load/grpc-client.ts";
 
 const kv = grpcServiceDefinition(KV);
 const leases = grpcServiceDefinition(Lease);

@@ -3,11 +3,11 @@ import { once } from "node:events";
 import { closeSync, mkdtempSync, openSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { sleep } from "../../eventually.js";
-import { freePorts } from "../../free-ports.js";
-import { spawnFollower } from "../systems/follower.js";
-import type { Place } from "./products.js";
-import { StoreClient } from "./store-client.js";
+import { sleep } from "../../eventually.ts";
+import { freePorts } from "../../free-ports.ts";
+import { spawnFollower } from "../systems/follower.ts";
+import type { Place } from "./products.ts";
+import { StoreClient } from "./store-client.ts";
 
 /** Startup timeout, long enough for a node that must first receive many gigabytes. */
 const START_MS_MAX = 900_000;

@@ -1,11 +1,11 @@
 import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { CLI } from "../../cli/cli-run.js";
-import { freePorts } from "../../free-ports.js";
-import { APPLICATION, writeInitFolders } from "./init-folders.js";
-import { type PeerNode, type PeerStatus, PeerSystem } from "./peer-system.js";
-import type { Installed, Security, System } from "./system.js";
+import { CLI } from "../../cli/cli-run.ts";
+import { freePorts } from "../../free-ports.ts";
+import { APPLICATION, writeInitFolders } from "./init-folders.ts";
+import { type PeerNode, type PeerStatus, PeerSystem } from "./peer-system.ts";
+import type { Installed, Security, System } from "./system.ts";
 
 const run = promisify(execFile);
 const INSTALL = "apt-get install etcd-server etcd-client nghttp2-client";

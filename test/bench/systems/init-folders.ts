@@ -1,8 +1,8 @@
 import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { assignPorts, type NodePorts, PORTS_PER_NODE } from "@quorate/common/launcher/node-ports";
-import { freePorts } from "../../free-ports.js";
+import { assignPorts, type NodePorts, PORTS_PER_NODE } from "#common/launcher/node-ports";
+import { freePorts } from "../../free-ports.ts";
 
 const run = promisify(execFile);
 

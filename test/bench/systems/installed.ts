@@ -1,9 +1,9 @@
-import { root } from "../../cli/cli-run.js";
-import { findEtcd } from "./etcd.js";
-import { startQuorate } from "./quorate.js";
-import { startSecuredQuorate } from "./secured-quorate.js";
-import type { Installed, SystemName } from "./system.js";
-import { findZooKeeper } from "./zookeeper.js";
+import { root } from "../../cli/cli-run.ts";
+import { findEtcd } from "./etcd.ts";
+import { startQuorate } from "./quorate.ts";
+import { startSecuredQuorate } from "./secured-quorate.ts";
+import type { Installed, SystemName } from "./system.ts";
+import { findZooKeeper } from "./zookeeper.ts";
 
 /** Finds each system on this machine. Throws with advice when it is not installed. */
 export const findSystem: Readonly<Record<SystemName, () => Promise<Installed>>> = {

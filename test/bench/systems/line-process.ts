@@ -1,6 +1,6 @@
 import type { ChildProcess } from "node:child_process";
 import { createInterface } from "node:readline";
-import { spawnFollower } from "./follower.js";
+import { spawnFollower } from "./follower.ts";
 
 /** Maximum lifetime of a load generator. It exceeds the duration of any case or trial. */
 export const LIFE_MS_MAX = 600_000;

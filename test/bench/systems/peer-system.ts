@@ -3,9 +3,9 @@ import { once } from "node:events";
 import { closeSync, mkdtempSync, openSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { eventually } from "../../eventually.js";
-import { spawnFollower } from "./follower.js";
-import type { System, SystemName } from "./system.js";
+import { eventually } from "../../eventually.ts";
+import { spawnFollower } from "./follower.ts";
+import type { System, SystemName } from "./system.ts";
 
 /** The command and client endpoint of one node of a compared system. */
 export interface PeerNode {

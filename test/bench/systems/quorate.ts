@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { basename, resolve } from "node:path";
-import { LocalCluster, type LocalClusterOptions } from "../../cluster/local-cluster.js";
-import { sdkUrlOf } from "./sdk-url.js";
-import { startSecuredQuorate } from "./secured-quorate.js";
-import type { Installed, Security, System } from "./system.js";
+import { LocalCluster, type LocalClusterOptions } from "../../cluster/local-cluster.ts";
+import { sdkUrlOf } from "./sdk-url.ts";
+import { startSecuredQuorate } from "./secured-quorate.ts";
+import type { Installed, Security, System } from "./system.ts";
 
 const DEFAULTS: LocalClusterOptions = { etcd: true };
 

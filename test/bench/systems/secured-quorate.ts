@@ -1,14 +1,14 @@
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { listenFlags } from "@quorate/common/launcher/node-ports";
-import { nodeFlags } from "@quorate/common/node-flags";
-import { connect, type Quorate } from "@quorate/sdk";
-import { eventuallyPasses } from "../../eventually.js";
-import type { Access } from "../load/scenario.js";
-import { APPLICATION, type InitNode, writeInitFolders } from "./init-folders.js";
-import { PeerSystem } from "./peer-system.js";
-import type { System } from "./system.js";
+import { listenFlags } from "#common/launcher/node-ports";
+import { nodeFlags } from "#common/node-flags";
+import { connect, type Quorate } from "#sdk";
+import { eventuallyPasses } from "../../eventually.ts";
+import type { Access } from "../load/scenario.ts";
+import { APPLICATION, type InitNode, writeInitFolders } from "./init-folders.ts";
+import { PeerSystem } from "./peer-system.ts";
+import type { System } from "./system.ts";
 
 /** Starts the servers of a built checkout on the folders that its `quorate init` writes. */
 export async function startSecuredQuorate(checkout: string, sdk?: string): Promise<System> {

@@ -1,4 +1,4 @@
-import type { Access } from "../load/scenario.js";
+import type { Access } from "../load/scenario.ts";
 
 /**
  * A three-node cluster of a coordination service. It runs on free local ports in a temporary folder until it

@@ -4,9 +4,9 @@ import { connect } from "node:net";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { promisify } from "node:util";
-import { freePorts } from "../../free-ports.js";
-import { type Peer, PeerSystem } from "./peer-system.js";
-import type { Installed } from "./system.js";
+import { freePorts } from "../../free-ports.ts";
+import { type Peer, PeerSystem } from "./peer-system.ts";
+import type { Installed } from "./system.ts";
 
 const INSTALL = "apt-get install zookeeper default-jdk-headless";
 /** A node that does not respond within this time is considered hung. */

@@ -1,6 +1,6 @@
-import { type Figures, type Outcome, outcomeOf } from "../comparison/outcome.js";
-import type { Installed } from "../systems/system.js";
-import type { Trial } from "./trial.js";
+import { type Figures, type Outcome, outcomeOf } from "../comparison/outcome.ts";
+import type { Installed } from "../systems/system.ts";
+import type { Trial } from "./trial.ts";
 
 /**
  * Defines a trial that measures only Quorate, against an absolute target. `run` reports each result through

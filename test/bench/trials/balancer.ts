@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { connect, createServer, type Socket } from "node:net";
 import { pipeline } from "node:stream";
-import { unusedPort } from "../../free-ports.js";
+import { unusedPort } from "../../free-ports.ts";
 
 /** One address for all nodes of any system. It forwards TCP round-robin, and skips nodes that refuse. */
 export class Balancer implements Disposable {

@@ -4,16 +4,16 @@ import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import { eventually, sleep } from "../../eventually.js";
-import { type Figures, type Outcome, outcomeOf } from "../comparison/outcome.js";
-import { compiledGo } from "../drivers/go-client.js";
-import { sdkOf } from "../load/scenario.js";
-import { spawnFollower } from "../systems/follower.js";
-import type { Installed, System } from "../systems/system.js";
-import { type Fault, faults } from "./faults.js";
-import { GapMeter, lengthMs } from "./gap-meter.js";
-import type { Trial } from "./trial.js";
-import { repeat } from "./writers.js";
+import { eventually, sleep } from "../../eventually.ts";
+import { type Figures, type Outcome, outcomeOf } from "../comparison/outcome.ts";
+import { compiledGo } from "../drivers/go-client.ts";
+import { sdkOf } from "../load/scenario.ts";
+import { spawnFollower } from "../systems/follower.ts";
+import type { Installed, System } from "../systems/system.ts";
+import { type Fault, faults } from "./faults.ts";
+import { GapMeter, lengthMs } from "./gap-meter.ts";
+import type { Trial } from "./trial.ts";
+import { repeat } from "./writers.ts";
 
 const TRIES = { usual: 5, quick: 3 };
 /** The pause between two puts, as in etcd-writer.go. */

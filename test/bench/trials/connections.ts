@@ -1,8 +1,8 @@
 import { once } from "node:events";
 import { connect } from "node:http2";
-import { QuorateSystem } from "../systems/quorate.js";
-import { alone } from "./alone.js";
-import { LoadProcess } from "./load-process.js";
+import { QuorateSystem } from "../systems/quorate.ts";
+import { alone } from "./alone.ts";
+import { LoadProcess } from "./load-process.ts";
 
 const CONNECTIONS = 300;
 const GETS = 1_000;

@@ -1,10 +1,10 @@
-import { connect } from "@quorate/sdk";
-import { sleep } from "../../eventually.js";
-import { forEach } from "../load/loop.js";
-import { latenciesOf } from "../statistics.js";
-import { QuorateSystem } from "../systems/quorate.js";
-import { settledBytes } from "../systems/usage.js";
-import { alone } from "./alone.js";
+import { connect } from "#sdk";
+import { sleep } from "../../eventually.ts";
+import { forEach } from "../load/loop.ts";
+import { latenciesOf } from "../statistics.ts";
+import { QuorateSystem } from "../systems/quorate.ts";
+import { settledBytes } from "../systems/usage.ts";
+import { alone } from "./alone.ts";
 
 const KEYS = { usual: 100_000, quick: 10_000 };
 /** All keys expire this long after the first put. It must exceed the time that the puts take. */

@@ -1,16 +1,16 @@
 import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { eventually, sleep } from "../../eventually.js";
-import { type Figures, type Outcome, outcomeOf } from "../comparison/outcome.js";
-import { compileZooKeeperLoad } from "../drivers/zookeeper.js";
-import { QuorateSystem } from "../systems/quorate.js";
-import type { Installed, System } from "../systems/system.js";
-import { type Fault, faults, partition } from "./faults.js";
-import { GapMeter, lengthMs } from "./gap-meter.js";
-import { succession } from "./leaderships.js";
-import type { Trial } from "./trial.js";
-import { writers } from "./writers.js";
+import { eventually, sleep } from "../../eventually.ts";
+import { type Figures, type Outcome, outcomeOf } from "../comparison/outcome.ts";
+import { compileZooKeeperLoad } from "../drivers/zookeeper.ts";
+import { QuorateSystem } from "../systems/quorate.ts";
+import type { Installed, System } from "../systems/system.ts";
+import { type Fault, faults, partition } from "./faults.ts";
+import { GapMeter, lengthMs } from "./gap-meter.ts";
+import { succession } from "./leaderships.ts";
+import type { Trial } from "./trial.ts";
+import { writers } from "./writers.ts";
 
 /**
  * Number of failovers for Quorate and for the other systems. The others elect so slowly that a few samples

@@ -1,5 +1,5 @@
-import type { QuorateSystem } from "../systems/quorate.js";
-import type { System } from "../systems/system.js";
+import type { QuorateSystem } from "../systems/quorate.ts";
+import type { System } from "../systems/system.ts";
 
 /** A fault to inject into the leader. */
 export interface Fault {

@@ -1,8 +1,8 @@
-import { sleep } from "../../eventually.js";
-import { EXPIRED_MS } from "../load/scenario.js";
-import { besideBaselines } from "./alone.js";
-import { LoadProcess } from "./load-process.js";
-import type { Trial } from "./trial.js";
+import { sleep } from "../../eventually.ts";
+import { EXPIRED_MS } from "../load/scenario.ts";
+import { besideBaselines } from "./alone.ts";
+import { LoadProcess } from "./load-process.ts";
+import type { Trial } from "./trial.ts";
 
 const CLIENTS = { usual: 2_500, quick: 500 };
 /** Number of concurrent get requests per follower. */

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { GapMeter, lengthMs } from "./gap-meter.js";
+import { GapMeter, lengthMs } from "./gap-meter.ts";
 
 it("reports the longest gap since the previous query", () => {
   const meter = new GapMeter();

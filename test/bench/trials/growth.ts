@@ -1,12 +1,12 @@
-import { probeReadiness } from "@quorate/common/launcher/readiness";
-import type { LocalCluster } from "../../cluster/local-cluster.js";
-import { eventually, sleep } from "../../eventually.js";
-import { measure } from "../comparison/measure.js";
-import { throughSdk } from "../drivers/quorate.js";
-import { forEach } from "../load/loop.js";
-import { QuorateSystem } from "../systems/quorate.js";
-import { settledBytes } from "../systems/usage.js";
-import { besideBaselines } from "./alone.js";
+import { probeReadiness } from "#common/launcher/readiness";
+import type { LocalCluster } from "../../cluster/local-cluster.ts";
+import { eventually, sleep } from "../../eventually.ts";
+import { measure } from "../comparison/measure.ts";
+import { throughSdk } from "../drivers/quorate.ts";
+import { forEach } from "../load/loop.ts";
+import { QuorateSystem } from "../systems/quorate.ts";
+import { settledBytes } from "../systems/usage.ts";
+import { besideBaselines } from "./alone.ts";
 
 /** Sizes of the two stores compared, in keys. */
 const FEW = 10_000;

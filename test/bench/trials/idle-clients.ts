@@ -1,13 +1,13 @@
 import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { sleep } from "../../eventually.js";
-import { type Figures, type Outcome, outcomeOf } from "../comparison/outcome.js";
-import { compiledGo } from "../drivers/go-client.js";
-import type { Installed, System } from "../systems/system.js";
-import { processorSeconds } from "../systems/usage.js";
-import { LoadProcess } from "./load-process.js";
-import type { Trial } from "./trial.js";
+import { sleep } from "../../eventually.ts";
+import { type Figures, type Outcome, outcomeOf } from "../comparison/outcome.ts";
+import { compiledGo } from "../drivers/go-client.ts";
+import type { Installed, System } from "../systems/system.ts";
+import { processorSeconds } from "../systems/usage.ts";
+import { LoadProcess } from "./load-process.ts";
+import type { Trial } from "./trial.ts";
 
 /**
  * New clients may measure their distance to the nodes, twenty each second, so they get that long to settle. A

@@ -1,11 +1,11 @@
-import { connect } from "@quorate/sdk";
-import { sleep } from "../../eventually.js";
-import { forEach } from "../load/loop.js";
-import { latenciesOf } from "../statistics.js";
-import { QuorateSystem } from "../systems/quorate.js";
-import { alone } from "./alone.js";
-import { launched } from "./growth.js";
-import { countLeaderships } from "./leaderships.js";
+import { connect } from "#sdk";
+import { sleep } from "../../eventually.ts";
+import { forEach } from "../load/loop.ts";
+import { latenciesOf } from "../statistics.ts";
+import { QuorateSystem } from "../systems/quorate.ts";
+import { alone } from "./alone.ts";
+import { launched } from "./growth.ts";
+import { countLeaderships } from "./leaderships.ts";
 
 const VALUE = new Uint8Array(1_048_576).fill(0x76);
 /** Number of keys with large values. They are part of the snapshot sent to the restarted node. */

@@ -1,4 +1,4 @@
-import type { LocalCluster } from "../../cluster/local-cluster.js";
+import type { LocalCluster } from "../../cluster/local-cluster.ts";
 
 /** A change of leader, as logged by a node. */
 interface Leadership {

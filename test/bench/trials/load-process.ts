@@ -3,10 +3,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { create } from "@bufbuild/protobuf";
-import { GetRequestSchema, grpcServiceDefinition, KVService } from "@quorate/proto";
-import { framed } from "../load/framing.js";
-import { keyAt, STREAMS_MAX } from "../load/scenario.js";
-import { LIFE_MS_MAX, LineProcess } from "../systems/line-process.js";
+import { GetRequestSchema, grpcServiceDefinition, KVService } from "#proto";
+import { framed } from "../load/framing.ts";
+import { keyAt, STREAMS_MAX } from "../load/scenario.ts";
+import { LIFE_MS_MAX, LineProcess } from "../systems/line-process.ts";
 
 /** A process that puts load on a cluster during a trial. */
 export class LoadProcess extends LineProcess {

@@ -1,12 +1,12 @@
-import { connect, type Quorate } from "@quorate/sdk";
-import { sleep } from "../../eventually.js";
-import { forEach } from "../load/loop.js";
-import { VALUE } from "../load/scenario.js";
-import { median } from "../statistics.js";
-import { QuorateSystem } from "../systems/quorate.js";
-import { alone } from "./alone.js";
-import { LoadProcess } from "./load-process.js";
-import type { Trial } from "./trial.js";
+import { connect, type Quorate } from "#sdk";
+import { sleep } from "../../eventually.ts";
+import { forEach } from "../load/loop.ts";
+import { VALUE } from "../load/scenario.ts";
+import { median } from "../statistics.ts";
+import { QuorateSystem } from "../systems/quorate.ts";
+import { alone } from "./alone.ts";
+import { LoadProcess } from "./load-process.ts";
+import type { Trial } from "./trial.ts";
 
 const HOLDERS = 200;
 const CONNECTING = 16;

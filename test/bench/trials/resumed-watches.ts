@@ -1,11 +1,11 @@
-import { EtcdClient } from "../../etcd/etcd-client.js";
-import { sleep } from "../../eventually.js";
-import { type Figures, type Outcome, outcomeOf } from "../comparison/outcome.js";
-import { forEach } from "../load/loop.js";
-import { latenciesOf } from "../statistics.js";
-import type { Installed, System } from "../systems/system.js";
-import { processorSeconds } from "../systems/usage.js";
-import type { Trial } from "./trial.js";
+import { EtcdClient } from "../../etcd/etcd-client.ts";
+import { sleep } from "../../eventually.ts";
+import { type Figures, type Outcome, outcomeOf } from "../comparison/outcome.ts";
+import { forEach } from "../load/loop.ts";
+import { latenciesOf } from "../statistics.ts";
+import type { Installed, System } from "../systems/system.ts";
+import { processorSeconds } from "../systems/usage.ts";
+import type { Trial } from "./trial.ts";
 
 const WATCHES = 10_000;
 const STREAMS = 10;

@@ -1,9 +1,9 @@
-import { sleep } from "../../eventually.js";
-import { EXPIRED_MS, sdkOf } from "../load/scenario.js";
-import type { System } from "../systems/system.js";
-import { processorSeconds, settledBytes } from "../systems/usage.js";
-import { besideBaselines } from "./alone.js";
-import { LoadProcess } from "./load-process.js";
+import { sleep } from "../../eventually.ts";
+import { EXPIRED_MS, sdkOf } from "../load/scenario.ts";
+import type { System } from "../systems/system.ts";
+import { processorSeconds, settledBytes } from "../systems/usage.ts";
+import { besideBaselines } from "./alone.ts";
+import { LoadProcess } from "./load-process.ts";
 
 const SESSIONS = { usual: 10_000, quick: 2_000 };
 /** How long the servers are measured while the sessions are idle. */

@@ -1,18 +1,18 @@
 import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { CertificateFolder } from "../../cluster/certificate-folder.js";
-import { accepts } from "../../cluster/local-cluster.js";
-import { eventually, sleep } from "../../eventually.js";
-import { type Figures, type Outcome, outcomeOf } from "../comparison/outcome.js";
-import { compiledGo } from "../drivers/go-client.js";
-import { EXPIRED_MS } from "../load/scenario.js";
-import { CpuLimit } from "../systems/cpu-limit.js";
-import type { Installed, Security, System } from "../systems/system.js";
-import { residentBytes } from "../systems/usage.js";
-import { Balancer } from "./balancer.js";
-import { LoadProcess } from "./load-process.js";
-import type { StormOptions, Trial } from "./trial.js";
+import { CertificateFolder } from "../../cluster/certificate-folder.ts";
+import { accepts } from "../../cluster/local-cluster.ts";
+import { eventually, sleep } from "../../eventually.ts";
+import { type Figures, type Outcome, outcomeOf } from "../comparison/outcome.ts";
+import { compiledGo } from "../drivers/go-client.ts";
+import { EXPIRED_MS } from "../load/scenario.ts";
+import { CpuLimit } from "../systems/cpu-limit.ts";
+import type { Installed, Security, System } from "../systems/system.ts";
+import { residentBytes } from "../systems/usage.ts";
+import { Balancer } from "./balancer.ts";
+import { LoadProcess } from "./load-process.ts";
+import type { StormOptions, Trial } from "./trial.ts";
 
 /** Clients get `settleMs` to choose their nodes, and to open the connections that they keep in reserve. */
 const SIZES = { usual: { count: 100, settleMs: 30_000 }, quick: { count: 20, settleMs: 5_000 } };

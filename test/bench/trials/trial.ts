@@ -1,5 +1,5 @@
-import type { Figures, Outcome } from "../comparison/outcome.js";
-import type { Installed } from "../systems/system.js";
+import type { Figures, Outcome } from "../comparison/outcome.ts";
+import type { Installed } from "../systems/system.ts";
 
 /** The options of the `storm-` trials. */
 export interface StormOptions {

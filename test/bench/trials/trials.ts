@@ -1,16 +1,16 @@
-import { clientWait } from "./client-wait.js";
-import { connections } from "./connections.js";
-import { expiringKeys } from "./expiring-keys.js";
-import { failover, partitioned } from "./failover.js";
-import { fleet } from "./fleet.js";
-import { growth } from "./growth.js";
-import { idleClients } from "./idle-clients.js";
-import { largeValues } from "./large-values.js";
-import { overload } from "./overload.js";
-import { resumedWatches } from "./resumed-watches.js";
-import { sessions } from "./sessions.js";
-import { storm } from "./storms.js";
-import type { Trial } from "./trial.js";
+import { clientWait } from "./client-wait.ts";
+import { connections } from "./connections.ts";
+import { expiringKeys } from "./expiring-keys.ts";
+import { failover, partitioned } from "./failover.ts";
+import { fleet } from "./fleet.ts";
+import { growth } from "./growth.ts";
+import { idleClients } from "./idle-clients.ts";
+import { largeValues } from "./large-values.ts";
+import { overload } from "./overload.ts";
+import { resumedWatches } from "./resumed-watches.ts";
+import { sessions } from "./sessions.ts";
+import { storm } from "./storms.ts";
+import type { Trial } from "./trial.ts";
 
 /** All trials, in run order. Each starts its own clusters. */
 export const trials = {

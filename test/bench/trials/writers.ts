@@ -1,15 +1,15 @@
 import { once } from "node:events";
 import { createInterface } from "node:readline";
 import { create } from "@bufbuild/protobuf";
-import { grpcServiceDefinition } from "@quorate/proto";
-import { KV, PutRequestSchema } from "@quorate/proto/etcd";
-import { sleep } from "../../eventually.js";
-import { zookeeperLoad } from "../drivers/zookeeper.js";
-import { GrpcClient } from "../load/grpc-client.js";
-import { sdkOf } from "../load/scenario.js";
-import { spawnFollower } from "../systems/follower.js";
-import type { SystemName } from "../systems/system.js";
-import type { GapMeter } from "./gap-meter.js";
+import { grpcServiceDefinition } from "#proto";
+import { KV, PutRequestSchema } from "#proto/etcd";
+import { sleep } from "../../eventually.ts";
+import { zookeeperLoad } from "../drivers/zookeeper.ts";
+import { GrpcClient } from "../load/grpc-client.ts";
+import { sdkOf } from "../load/scenario.ts";
+import { spawnFollower } from "../systems/follower.ts";
+import type { SystemName } from "../systems/system.ts";
+import type { GapMeter } from "./gap-meter.ts";
 
 /** Writes continuously until it is disposed of. */
 export interface Writer {

@@ -2,10 +2,10 @@ import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { rolldown } from "rolldown";
-import { LocalCluster } from "../../cluster/local-cluster.js";
-import { eventually } from "../../eventually.js";
-import { root, withBundleFolder } from "../../simulator/build/bundle.js";
-import type { Store } from "./stores.js";
+import { LocalCluster } from "../../cluster/local-cluster.ts";
+import { eventually } from "../../eventually.ts";
+import { root, withBundleFolder } from "../../simulator/build/bundle.ts";
+import type { Store } from "./stores.ts";
 
 const LOADED_WITHIN_MS = 600_000;
 /** Small enough that a node needs a snapshot after a short downtime. */

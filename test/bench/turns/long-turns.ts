@@ -1,4 +1,4 @@
-import type { LocalCluster } from "../../cluster/local-cluster.js";
+import type { LocalCluster } from "../../cluster/local-cluster.ts";
 
 /**
  * A node's longest event-loop iteration, and the longest garbage collection within one, in milliseconds of

@@ -1,13 +1,13 @@
 import { create } from "@bufbuild/protobuf";
-import { grpcServiceDefinition, KeepAliveRequestSchema, LeaseService } from "@quorate/proto";
-import { RangeRequest_SortOrder, RangeRequest_SortTarget } from "@quorate/proto/etcd";
-import { op, type Quorate } from "@quorate/sdk";
-import { cliProcess } from "../../cli/cli-run.js";
-import type { LocalCluster } from "../../cluster/local-cluster.js";
-import { EtcdClient } from "../../etcd/etcd-client.js";
-import { eventually, sleep } from "../../eventually.js";
-import { GrpcClient } from "../load/grpc-client.js";
-import type { Store } from "./stores.js";
+import { grpcServiceDefinition, KeepAliveRequestSchema, LeaseService } from "#proto";
+import { RangeRequest_SortOrder, RangeRequest_SortTarget } from "#proto/etcd";
+import { op, type Quorate } from "#sdk";
+import { cliProcess } from "../../cli/cli-run.ts";
+import type { LocalCluster } from "../../cluster/local-cluster.ts";
+import { EtcdClient } from "../../etcd/etcd-client.ts";
+import { eventually, sleep } from "../../eventually.ts";
+import { GrpcClient } from "../load/grpc-client.ts";
+import type { Store } from "./stores.ts";
 
 /** The context of a measured request: a filled cluster, and a client of it. */
 export interface RequestContext {

@@ -1,10 +1,10 @@
 import { parseArgs } from "node:util";
-import { sleep } from "../../eventually.js";
-import { table } from "../table.js";
-import { filledCluster } from "./filled-cluster.js";
-import { type LongestTurn, LongTurns } from "./long-turns.js";
-import { questions } from "./questions.js";
-import { isStore, type Store, stores } from "./stores.js";
+import { sleep } from "../../eventually.ts";
+import { table } from "../table.ts";
+import { filledCluster } from "./filled-cluster.ts";
+import { type LongestTurn, LongTurns } from "./long-turns.ts";
+import { questions } from "./questions.ts";
+import { isStore, type Store, stores } from "./stores.ts";
 
 /** Shown for a node that had no slow event-loop iteration. */
 const SHORT = "under 10";

@@ -1,17 +1,17 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Quorate } from "@quorate/sdk";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { InitCluster } from "../../cluster/init-cluster.js";
-import { LocalCluster } from "../../cluster/local-cluster.js";
-import { eventually, eventuallyPasses } from "../../eventually.js";
-import { unusedPort } from "../../free-ports.js";
-import { cli, root } from "../cli-run.js";
-import { onFastMachine } from "../doctor-report.js";
-import { hasShell } from "../screen.js";
-import { exampleLines, plainArguments } from "./example-lines.js";
-import { type ExampleRun, exampleRuns } from "./example-runs.js";
-import { type LineEnd, Sandbox } from "./sandbox.js";
+import type { Quorate } from "#sdk";
+import { InitCluster } from "../../cluster/init-cluster.ts";
+import { LocalCluster } from "../../cluster/local-cluster.ts";
+import { eventually, eventuallyPasses } from "../../eventually.ts";
+import { unusedPort } from "../../free-ports.ts";
+import { cli, root } from "../cli-run.ts";
+import { onFastMachine } from "../doctor-report.ts";
+import { hasShell } from "../screen.ts";
+import { exampleLines, plainArguments } from "./example-lines.ts";
+import { type ExampleRun, exampleRuns } from "./example-runs.ts";
+import { type LineEnd, Sandbox } from "./sandbox.ts";
 
 const examples = exampleLines(readFileSync(join(root, "docs/reference/commands.md"), "utf8"));
 const commands = [...new Set(examples.map(({ command }) => command))];

@@ -2,8 +2,8 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
-import { eventually } from "../../eventually.js";
-import { installCommand } from "../cli-run.js";
+import { eventually } from "../../eventually.ts";
+import { installCommand } from "../cli-run.ts";
 
 /** Programs that the examples call besides `quorate`: each reads its input, and reports that it ran. */
 const programs = [

@@ -1,9 +1,9 @@
 // The clients of one role, on the SDK of any release: node clients.js SETTINGS_JSON. SIGUSR2 starts a burst.
 import { once } from "node:events";
 import { setTimeout as pause } from "node:timers/promises";
-import type { Quorate } from "@quorate/sdk";
-import { sdkOf } from "../../promises/checkout.js";
-import { CLIENTS, type ClientReport, type ClientSettings, MARKER, PREFIX } from "./workload.js";
+import type { Quorate } from "#sdk";
+import { sdkOf } from "../../promises/checkout.ts";
+import { CLIENTS, type ClientReport, type ClientSettings, MARKER, PREFIX } from "./workload.ts";
 
 /** Calls follow a timer, so that a faster release does not do more work. */
 const CALL_INTERVAL_MS = 1_000;

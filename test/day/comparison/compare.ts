@@ -1,9 +1,9 @@
-import { table } from "../../bench/table.js";
-import { sleep } from "../../eventually.js";
-import type { Scope } from "../../proxies/proxied-cluster.js";
-import { faults } from "../faults.js";
-import { Deployment } from "./deployment.js";
-import { type Figures, figureNames, judgeRuns, rounded } from "./verdict.js";
+import { table } from "../../bench/table.ts";
+import { sleep } from "../../eventually.ts";
+import type { Scope } from "../../proxies/proxied-cluster.ts";
+import { faults } from "../faults.ts";
+import { Deployment } from "./deployment.ts";
+import { type Figures, figureNames, judgeRuns, rounded } from "./verdict.ts";
 
 /** Runs of each release. While the machine is slow, clients of any release dial several times as often. */
 const ROUNDS = 3;

@@ -1,11 +1,11 @@
-import { TcpProxy } from "@quorate/testing/network";
-import type { LocalCluster } from "../../cluster/local-cluster.js";
-import { sleep, WAIT_TIMEOUT_MS } from "../../eventually.js";
-import { serverOf } from "../../promises/checkout.js";
-import { type ProxiedCluster, type Scope, startProxiedCluster } from "../../proxies/proxied-cluster.js";
-import { UserProgram } from "../user-program.js";
-import { UsageMeter } from "./usage-meter.js";
-import type { Figures } from "./verdict.js";
+import { TcpProxy } from "#testing/network";
+import type { LocalCluster } from "../../cluster/local-cluster.ts";
+import { sleep, WAIT_TIMEOUT_MS } from "../../eventually.ts";
+import { serverOf } from "../../promises/checkout.ts";
+import { type ProxiedCluster, type Scope, startProxiedCluster } from "../../proxies/proxied-cluster.ts";
+import { UserProgram } from "../user-program.ts";
+import { UsageMeter } from "./usage-meter.ts";
+import type { Figures } from "./verdict.ts";
 import {
   CLIENTS,
   type ClientReport,
@@ -14,7 +14,7 @@ import {
   PREFIX,
   type Role,
   roles,
-} from "./workload.js";
+} from "./workload.ts";
 
 /** One-way latency of the distant client: another continent. */
 const DISTANT_MS = 75;

@@ -1,4 +1,4 @@
-import { peakBytes, processorSeconds, resetPeak } from "../../bench/systems/usage.js";
+import { peakBytes, processorSeconds, resetPeak } from "../../bench/systems/usage.ts";
 
 /** A process that exits loses at most this much of its CPU time. */
 const SAMPLE_MS = 200;

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { type Figures, judge, judgeRuns } from "./verdict.js";
+import { type Figures, judge, judgeRuns } from "./verdict.ts";
 
 const usual: Figures = {
   "successful calls": 100,

@@ -1,4 +1,4 @@
-import { median } from "../../bench/statistics.js";
+import { median } from "../../bench/statistics.ts";
 
 /**
  * A figure has clearly risen if it exceeds the old one times `factor`, plus `slack`. The slack covers chance

@@ -1,5 +1,5 @@
 import { setTimeout as pause } from "node:timers/promises";
-import { PACE_MS, type RecipeContext } from "../recipe-context.js";
+import { PACE_MS, type RecipeContext } from "../recipe-context.ts";
 
 /** Reads the keys written by the `keys` recipe through a cache. */
 export async function cache({ quorate, name, signal, worked }: RecipeContext): Promise<void> {

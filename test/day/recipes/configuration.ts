@@ -1,6 +1,6 @@
 import * as v from "valibot";
-import { onceAborted } from "../aborted.js";
-import type { RecipeContext } from "../recipe-context.js";
+import { onceAborted } from "../aborted.ts";
+import type { RecipeContext } from "../recipe-context.ts";
 
 const schemas = { limits: v.optional(v.object({ requests: v.number() }), { requests: 100 }) };
 

@@ -1,4 +1,4 @@
-import type { RecipeContext } from "../recipe-context.js";
+import type { RecipeContext } from "../recipe-context.ts";
 
 export async function counter({ quorate, worked }: RecipeContext): Promise<void> {
   const visit = await quorate.transact(async (tx) => {

@@ -1,4 +1,4 @@
-import type { RecipeContext } from "../recipe-context.js";
+import type { RecipeContext } from "../recipe-context.ts";
 
 export async function cron({ quorate, signal, worked }: RecipeContext): Promise<void> {
   await quorate.everyCron(

@@ -1,5 +1,5 @@
 import { setTimeout as pause } from "node:timers/promises";
-import { PACE_MS, PROGRAMS, type RecipeContext } from "../recipe-context.js";
+import { PACE_MS, PROGRAMS, type RecipeContext } from "../recipe-context.ts";
 
 /** Maximum milliseconds since a node last confirmed the instance list, in a healthy cluster. */
 const SILENT_MAX_MS = 5_000;

@@ -1,5 +1,5 @@
 import { setTimeout as pause } from "node:timers/promises";
-import { PACE_MS, type RecipeContext } from "../recipe-context.js";
+import { PACE_MS, type RecipeContext } from "../recipe-context.ts";
 
 export async function election({ quorate, name, signal, worked }: RecipeContext): Promise<void> {
   await quorate.runWhileLeading(

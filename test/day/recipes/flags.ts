@@ -1,7 +1,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { OpenFeature } from "@openfeature/server-sdk";
-import { flagSchemas, QuorateProvider } from "@quorate/sdk/openfeature";
-import { PACE_MS, type RecipeContext } from "../recipe-context.js";
+import { flagSchemas, QuorateProvider } from "#sdk/openfeature";
+import { PACE_MS, type RecipeContext } from "../recipe-context.ts";
 
 const variants = { old: "/cart", new: "/checkout" };
 

@@ -1,4 +1,4 @@
-import type { RecipeContext } from "../recipe-context.js";
+import type { RecipeContext } from "../recipe-context.ts";
 
 export async function keys({ quorate, name, worked }: RecipeContext): Promise<void> {
   const written = new Date().toISOString();

@@ -1,4 +1,4 @@
-import type { RecipeContext } from "../recipe-context.js";
+import type { RecipeContext } from "../recipe-context.ts";
 
 export async function lock({ quorate, worked }: RecipeContext): Promise<void> {
   await using lock = await quorate.lock("/locks/orders");

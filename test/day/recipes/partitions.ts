@@ -1,6 +1,6 @@
 import { setTimeout as pause } from "node:timers/promises";
-import { onceAborted } from "../aborted.js";
-import { PACE_MS, PARTITIONS, type RecipeContext } from "../recipe-context.js";
+import { onceAborted } from "../aborted.ts";
+import { PACE_MS, PARTITIONS, type RecipeContext } from "../recipe-context.ts";
 
 export async function partitions({ quorate, signal, worked }: RecipeContext): Promise<void> {
   await using worker = await quorate.partitions("/work/orders", PARTITIONS, async (signal, partition) => {

@@ -1,4 +1,4 @@
-import type { RecipeContext } from "../recipe-context.js";
+import type { RecipeContext } from "../recipe-context.ts";
 
 export async function semaphore({ quorate, name, worked }: RecipeContext): Promise<void> {
   await using permit = await quorate.semaphore("/semaphores/db", 1);

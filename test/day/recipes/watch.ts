@@ -1,4 +1,4 @@
-import type { RecipeContext } from "../recipe-context.js";
+import type { RecipeContext } from "../recipe-context.ts";
 
 /** Watches the keys written by the `keys` recipe. Each version must be delivered once. */
 export async function watch({ quorate, name, signal, worked }: RecipeContext): Promise<void> {

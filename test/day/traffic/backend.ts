@@ -3,8 +3,8 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import { promisify } from "node:util";
 import { Server, ServerCredentials, type sendUnaryData } from "@grpc/grpc-js";
-import { connect } from "@quorate/sdk";
-import { method } from "./shop.js";
+import { connect } from "#sdk";
+import { method } from "./shop.ts";
 
 const [endpoints = "", ttlMs, late] = process.argv.slice(2);
 process.once("disconnect", () => process.exit(1));

@@ -3,10 +3,10 @@ import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
 import { Client, credentials, experimental } from "@grpc/grpc-js";
 import { OpenFeature, ProviderEvents } from "@openfeature/server-sdk";
-import { connect, type DiscoverOptions } from "@quorate/sdk";
-import { registerResolver } from "@quorate/sdk/grpc-resolver";
-import { QuorateProvider } from "@quorate/sdk/openfeature";
-import { method, type Round, schemas } from "./shop.js";
+import { connect, type DiscoverOptions } from "#sdk";
+import { registerResolver } from "#sdk/grpc-resolver";
+import { QuorateProvider } from "#sdk/openfeature";
+import { method, type Round, schemas } from "./shop.ts";
 
 /** The timeout of a request, allowing for a busy machine, and the pause between requests. */
 const REQUEST_MAX_MS = 10_000;

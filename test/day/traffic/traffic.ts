@@ -1,11 +1,11 @@
-import { flagSchemas } from "@quorate/sdk/openfeature";
-import { LocalCluster } from "../../cluster/local-cluster.js";
-import { PeerProxy } from "../../cluster/peer-proxy.js";
-import { eventually, sleep } from "../../eventually.js";
-import type { DayOptions } from "../day.js";
-import { addNode, backUpAndStop, formAnew, recoverFirst, restore } from "../restore.js";
-import { UserProgram } from "../user-program.js";
-import { type Round, schemas } from "./shop.js";
+import { flagSchemas } from "#sdk/openfeature";
+import { LocalCluster } from "../../cluster/local-cluster.ts";
+import { PeerProxy } from "../../cluster/peer-proxy.ts";
+import { eventually, sleep } from "../../eventually.ts";
+import type { DayOptions } from "../day.ts";
+import { addNode, backUpAndStop, formAnew, recoverFirst, restore } from "../restore.ts";
+import { UserProgram } from "../user-program.ts";
+import { type Round, schemas } from "./shop.ts";
 
 const nodes = [0, 1, 2];
 

@@ -1,8 +1,8 @@
 import { status } from "@grpc/grpc-js";
-import type { EtcdClient } from "../etcd-client.js";
-import { type AuthStep, type Caller, guest, leases, roles } from "./auth-steps.js";
-import { plain } from "./plain.js";
-import { all, answerTo, refusalOf, type Transcript } from "./run.js";
+import type { EtcdClient } from "../etcd-client.ts";
+import { type AuthStep, type Caller, guest, leases, roles } from "./auth-steps.ts";
+import { plain } from "./plain.ts";
+import { all, answerTo, refusalOf, type Transcript } from "./run.ts";
 
 const users = ["root", "ann", "bob"] as const;
 const password = "correct horse";

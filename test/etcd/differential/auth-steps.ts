@@ -1,5 +1,5 @@
 import * as fc from "fast-check";
-import type { UnaryName } from "../etcd-client.js";
+import type { UnaryName } from "../etcd-client.ts";
 
 /** The callers. `nobody` sends no token. */
 export const callers = ["root", "ann", "bob", "nobody"] as const;

@@ -1,10 +1,10 @@
 import { isDeepStrictEqual } from "node:util";
 import * as fc from "fast-check";
-import type { EtcdClient } from "../etcd-client.js";
-import { Authenticating } from "./auth-run.js";
-import { authSteps } from "./auth-steps.js";
-import { type Transcript, transcriptOf } from "./run.js";
-import { steps } from "./steps.js";
+import type { EtcdClient } from "../etcd-client.ts";
+import { Authenticating } from "./auth-run.ts";
+import { authSteps } from "./auth-steps.ts";
+import { type Transcript, transcriptOf } from "./run.ts";
+import { steps } from "./steps.ts";
 
 /** Errors of a put or range that depend on the store's state. */
 const faults = [

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { LocalCluster } from "../../cluster/local-cluster.js";
-import { EtcdClient } from "../etcd-client.js";
-import { compareWithRecording } from "./recording.js";
+import { LocalCluster } from "../../cluster/local-cluster.ts";
+import { EtcdClient } from "../etcd-client.ts";
+import { compareWithRecording } from "./recording.ts";
 
 it("a follower's responses to generated operations match etcd's recorded responses", async () => {
   await using cluster = await LocalCluster.start({ etcd: true });

@@ -3,12 +3,12 @@ import { createHash } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import * as fc from "fast-check";
-import type { EtcdClient } from "../etcd-client.js";
-import { Authenticating } from "./auth-run.js";
-import { authSteps } from "./auth-steps.js";
-import { type Compared, compared, textOf } from "./comparison.js";
-import { type Transcript, transcriptOf } from "./run.js";
-import { steps } from "./steps.js";
+import type { EtcdClient } from "../etcd-client.ts";
+import { Authenticating } from "./auth-run.ts";
+import { authSteps } from "./auth-steps.ts";
+import { type Compared, compared, textOf } from "./comparison.ts";
+import { type Transcript, transcriptOf } from "./run.ts";
+import { steps } from "./steps.ts";
 
 /** The recording: a header line, then one line per sequence of steps. */
 const FILE = fileURLToPath(new URL("recording.jsonl", import.meta.url.replace("/test/dist/", "/test/")));

@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { MessageInitShape } from "@bufbuild/protobuf";
 import type { ServiceError } from "@grpc/grpc-js";
-import type { WatchCreateRequestSchema } from "@quorate/proto/etcd";
-import type { EtcdClient, UnaryName, WatchCall } from "../etcd-client.js";
-import { plain } from "./plain.js";
-import { type Contention, disarm, rebased, type Step } from "./steps.js";
+import type { WatchCreateRequestSchema } from "#proto/etcd";
+import type { EtcdClient, UnaryName, WatchCall } from "../etcd-client.ts";
+import { plain } from "./plain.ts";
+import { type Contention, disarm, rebased, type Step } from "./steps.ts";
 
 /**
  * A server's response to each step, and each watch's events, with revisions and lease IDs relative to the

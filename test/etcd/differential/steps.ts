@@ -1,4 +1,5 @@
 import type { MessageInitShape } from "@bufbuild/protobuf";
+import * as fc from "fast-check";
 import type {
   CompareSchema,
   DeleteRangeRequestSchema,
@@ -6,8 +7,7 @@ import type {
   RangeRequestSchema,
   TxnRequestSchema,
   WatchCreateRequestSchema,
-} from "@quorate/proto/etcd";
-import * as fc from "fast-check";
+} from "#proto/etcd";
 
 type Range = MessageInitShape<typeof RangeRequestSchema>;
 type Put = MessageInitShape<typeof PutRequestSchema>;
@@ -101,7 +101,14 @@ const put: fc.Arbitrary<Put> = fc.oneof(
 const deleteRange: fc.Arbitrary<Delete> = fc.record({ key, rangeEnd: end, prevKv: fc.boolean() });
 
 const compare: fc.Arbitrary<Compare> = fc
-  .record({ key, rangeEnd: end, result: fc.nat({ max: 3 }), number: revision, value, lease })
+  .record({
+    key,
+    rangeEnd: end,
+    result: fc.nat({ max: 3 }) as fc.Arbitrary<0 | 1 | 2 | 3>,
+    number: revision,
+    value,
+    lease,
+  })
   .chain(({ number, value: wanted, lease: id, ...rest }) =>
     fc.constantFrom<Compare>(
       { ...rest, target: 0, targetUnion: { case: "version", value: number > 12n ? 1n : number } },

@@ -3,13 +3,13 @@ import { writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { eventually } from "../../eventually.js";
-import { unusedPort } from "../../free-ports.js";
-import type { Checks } from "./checks.js";
-import { Keys } from "./keys.js";
-import { condaForge, type Needed } from "./programs.js";
-import { Running } from "./running.js";
-import type { Store } from "./store.js";
+import { eventually } from "../../eventually.ts";
+import { unusedPort } from "../../free-ports.ts";
+import type { Checks } from "./checks.ts";
+import { Keys } from "./keys.ts";
+import { condaForge, type Needed } from "./programs.ts";
+import { Running } from "./running.ts";
+import type { Store } from "./store.ts";
 
 export const needed: readonly Needed[] = [{ program: "coredns", from: condaForge("coredns") }];
 

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Store } from "./store.js";
+import type { Store } from "./store.ts";
 
 const base64 = (text: string): string => Buffer.from(text).toString("base64");
 

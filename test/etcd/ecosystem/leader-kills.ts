@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Store } from "./store.js";
+import type { Store } from "./store.ts";
 
 /** Milliseconds between two kills, and until a killed node is restarted. */
 const EVERY_MS = 30_000;

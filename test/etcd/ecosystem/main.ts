@@ -1,20 +1,20 @@
 // Usage: npm run ecosystem -- TRIAL [options]. See --help.
 import yargs from "yargs";
 import { hideBin } from "yargs/helpers";
-import { leaveNothing } from "../../bench/leave-nothing.js";
-import { EXIT_CODES, fail, wholeNumbers } from "../../simulator/commands/arguments.js";
-import { Checks } from "./checks.js";
-import * as clients from "./clients/clients.js";
-import * as coredns from "./coredns.js";
-import { needed as neededByKubernetes } from "./kubernetes/control-plane.js";
-import { tryKubernetes } from "./kubernetes/kubernetes.js";
-import { tryManySecrets } from "./kubernetes/secrets.js";
-import { compareKubernetes } from "./kubernetes/speed.js";
-import * as move from "./move/move.js";
-import * as patroni from "./patroni/patroni.js";
-import { demand, type Needed } from "./programs.js";
-import { Store } from "./store.js";
-import * as traefik from "./traefik.js";
+import { leaveNothing } from "../../bench/leave-nothing.ts";
+import { EXIT_CODES, fail, wholeNumbers } from "../../simulator/commands/arguments.ts";
+import { Checks } from "./checks.ts";
+import * as clients from "./clients/clients.ts";
+import * as coredns from "./coredns.ts";
+import { needed as neededByKubernetes } from "./kubernetes/control-plane.ts";
+import { tryKubernetes } from "./kubernetes/kubernetes.ts";
+import { tryManySecrets } from "./kubernetes/secrets.ts";
+import { compareKubernetes } from "./kubernetes/speed.ts";
+import * as move from "./move/move.ts";
+import * as patroni from "./patroni/patroni.ts";
+import { demand, type Needed } from "./programs.ts";
+import { Store } from "./store.ts";
+import * as traefik from "./traefik.ts";
 
 interface Trial {
   readonly needed: readonly Needed[];

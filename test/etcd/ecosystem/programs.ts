@@ -1,6 +1,6 @@
 import { accessSync, constants } from "node:fs";
 import { delimiter, join } from "node:path";
-import { postgresPrograms } from "../../gate/postgres-programs.js";
+import { postgresPrograms } from "../../gate/postgres-programs.ts";
 
 /** A program that a trial requires, and how to install it. */
 export interface Needed {

@@ -1,7 +1,7 @@
 import type { ChildProcess, SpawnOptions } from "node:child_process";
 import { once } from "node:events";
 import { closeSync, openSync, readFileSync } from "node:fs";
-import { spawnFollower } from "../../bench/systems/follower.js";
+import { spawnFollower } from "../../bench/systems/follower.ts";
 
 /** A third-party program that runs until it is stopped, or until this process exits. */
 export class Running implements AsyncDisposable {

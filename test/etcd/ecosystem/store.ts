@@ -1,6 +1,6 @@
-import { installedEtcd } from "../../bench/systems/etcd.js";
-import { QuorateSystem } from "../../bench/systems/quorate.js";
-import type { System } from "../../bench/systems/system.js";
+import { installedEtcd } from "../../bench/systems/etcd.ts";
+import { QuorateSystem } from "../../bench/systems/quorate.ts";
+import type { System } from "../../bench/systems/system.ts";
 
 export type StoreName = "quorate" | "etcd";
 

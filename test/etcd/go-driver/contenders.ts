@@ -1,7 +1,7 @@
-import type { Quorate } from "@quorate/sdk";
-import { sleep } from "../../eventually.js";
-import type { Random } from "../../simulator/world/random.js";
-import { type History, now } from "./history.js";
+import type { Quorate } from "#sdk";
+import { sleep } from "../../eventually.ts";
+import type { Random } from "../../simulator/world/random.ts";
+import { type History, now } from "./history.ts";
 
 const options = { timeoutMs: 10_000 };
 

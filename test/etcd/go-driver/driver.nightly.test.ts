@@ -2,8 +2,8 @@ import { execFileSync } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { goEnvironment, hasGoClient } from "../ecosystem/clients/clients.js";
-import { driveQuorate, GO_SOURCES } from "./driver.js";
+import { goEnvironment, hasGoClient } from "../ecosystem/clients/clients.ts";
+import { driveQuorate, GO_SOURCES } from "./driver.ts";
 
 describe.runIf(hasGoClient())("the driver on etcd's Go client", () => {
   it("calls every public function of the concurrency package", () => {

@@ -5,16 +5,16 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { promisify } from "node:util";
-import { root } from "../../cli/cli-run.js";
-import { LocalCluster } from "../../cluster/local-cluster.js";
-import { eventually, sleep } from "../../eventually.js";
-import { sdkOf, serverOf } from "../../promises/checkout.js";
-import { Random } from "../../simulator/world/random.js";
-import { goEnvironment } from "../ecosystem/clients/clients.js";
-import { EtcdProcess } from "../etcd-process.js";
-import { contend } from "./contenders.js";
-import { injectFaults } from "./faults.js";
-import { History } from "./history.js";
+import { root } from "../../cli/cli-run.ts";
+import { LocalCluster } from "../../cluster/local-cluster.ts";
+import { eventually, sleep } from "../../eventually.ts";
+import { sdkOf, serverOf } from "../../promises/checkout.ts";
+import { Random } from "../../simulator/world/random.ts";
+import { goEnvironment } from "../ecosystem/clients/clients.ts";
+import { EtcdProcess } from "../etcd-process.ts";
+import { contend } from "./contenders.ts";
+import { injectFaults } from "./faults.ts";
+import { History } from "./history.ts";
 
 /** The sources of the Go program. */
 export const GO_SOURCES = join(root, "test/etcd/go-driver/client");

@@ -1,7 +1,7 @@
-import type { LocalCluster } from "../../cluster/local-cluster.js";
-import { sleep } from "../../eventually.js";
-import type { Random } from "../../simulator/world/random.js";
-import type { History } from "./history.js";
+import type { LocalCluster } from "../../cluster/local-cluster.ts";
+import { sleep } from "../../eventually.ts";
+import type { Random } from "../../simulator/world/random.ts";
+import type { History } from "./history.ts";
 
 /** Injects a fault into one node and returns a function that clears it. */
 type Fault = (cluster: LocalCluster, node: number) => Promise<() => void>;

@@ -7,7 +7,7 @@ import {
   lockModel,
   type Model,
   type Operation,
-} from "@quorate/jepsen-style";
+} from "#checker";
 
 /** Monotonic timestamps in microseconds. `completedAt` is 0 if the outcome is unknown. */
 interface Times {

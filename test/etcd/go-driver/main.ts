@@ -1,7 +1,7 @@
 import { parseArgs } from "node:util";
-import { checkoutOf } from "../../promises/checkout.js";
-import { hasGoClient } from "../ecosystem/clients/clients.js";
-import { driveEtcd, driveQuorate } from "./driver.js";
+import { checkoutOf } from "../../promises/checkout.ts";
+import { hasGoClient } from "../ecosystem/clients/clients.ts";
+import { driveEtcd, driveQuorate } from "./driver.ts";
 
 const usage =
   "usage: npm run go-driver -- [--seed N] [--seconds N] [--etcd | [--faults] [--release COMMIT_OR_CHECKOUT]]";

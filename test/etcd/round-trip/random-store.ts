@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
-import type { Quorate, Right } from "@quorate/sdk";
-import type { EtcdClient } from "../etcd-client.js";
+import type { Quorate, Right } from "#sdk";
+import type { EtcdClient } from "../etcd-client.ts";
 
 /** Clients for both APIs, authenticated as an administrator. */
 export interface Clients {
@@ -84,7 +84,7 @@ export class RandomStore {
         const range = this.#below(3) === 0 ? { key } : prefix;
         await etcd.call("roleGrantPermission", {
           name: theirs,
-          perm: { permType: this.#below(3), ...range },
+          perm: { permType: this.#below(3) as 0 | 1 | 2, ...range },
         });
       }
       await quorate.auth.setUser(own, [own, theirs], { requestsPerSecondMax: 1_000 + this.#below(1_000) });

@@ -1,11 +1,11 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { cli } from "../../cli/cli-run.js";
-import { LocalCluster } from "../../cluster/local-cluster.js";
-import { eventually } from "../../eventually.js";
-import { EtcdClient } from "../etcd-client.js";
-import { type Clients, RandomStore } from "./random-store.js";
+import { cli } from "../../cli/cli-run.ts";
+import { LocalCluster } from "../../cluster/local-cluster.ts";
+import { eventually } from "../../eventually.ts";
+import { EtcdClient } from "../etcd-client.ts";
+import { type Clients, RandomStore } from "./random-store.ts";
 
 // Any data that a cluster accepts must survive every way of copying its state. Set QUORATE_SEEDS=2,3,4 to run
 // other seeds.

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { plantedBugs } from "./bugs.js";
-import { detect } from "./detection.js";
+import { plantedBugs } from "./bugs.ts";
+import { detect } from "./detection.ts";
 
 const cases = plantedBugs.flatMap((bug) =>
   bug.workloads.map((workload) => [workload, bug.name, bug] as const),

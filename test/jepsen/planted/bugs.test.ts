@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { root } from "../../simulator/build/bundle.js";
-import { applyEdits } from "../../simulator/mutations/edits.js";
-import { plantedBugs } from "./bugs.js";
+import { root } from "../../simulator/build/bundle.ts";
+import { applyEdits } from "../../simulator/mutations/edits.ts";
+import { plantedBugs } from "./bugs.ts";
 
 const read = (file: string): string => readFileSync(join(root, file), "utf8");
 

@@ -1,5 +1,5 @@
-import type { Edit, Patch } from "../../simulator/mutations/mutation.js";
-import { mutations } from "../../simulator/mutations/registry.js";
+import type { Edit, Patch } from "../../simulator/mutations/mutation.ts";
+import { mutations } from "../../simulator/mutations/registry.ts";
 
 /** A bug in a real server, which each of these workloads must find. */
 export interface PlantedBug extends Patch {

@@ -1,5 +1,5 @@
-import { runOnServers } from "../../simulator/mutations/server-hunt.js";
-import type { PlantedBug } from "./bugs.js";
+import { runOnServers } from "../../simulator/mutations/server-hunt.ts";
+import type { PlantedBug } from "./bugs.ts";
 
 /** The time limits of successive runs, in seconds. The first is the shortest that a run can have. */
 const TIME_LIMITS_S = [5, 15, 60, 240];

@@ -1,8 +1,8 @@
 import yargs from "yargs";
 import { hideBin } from "yargs/helpers";
-import { EXIT_CODES, fail } from "../../simulator/commands/arguments.js";
-import { plantedBugs } from "./bugs.js";
-import { type Detection, detect, detectInRun } from "./detection.js";
+import { EXIT_CODES, fail } from "../../simulator/commands/arguments.ts";
+import { plantedBugs } from "./bugs.ts";
+import { type Detection, detect, detectInRun } from "./detection.ts";
 
 const known = plantedBugs.map(({ name }) => name);
 const given = await yargs(hideBin(process.argv))

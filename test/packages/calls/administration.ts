@@ -1,6 +1,6 @@
 import { deepStrictEqual as equal, ok, rejects } from "node:assert";
-import { eventually } from "../../eventually.js";
-import { type Context, collect, patient } from "./context.js";
+import { eventually } from "../../eventually.ts";
+import { type Context, collect, patient } from "./context.ts";
 
 export async function cluster({ quorate, sdk }: Context): Promise<void> {
   equal((await quorate.status()).role, "leader");

@@ -1,6 +1,6 @@
 import { deepStrictEqual as equal, match, ok } from "node:assert";
-import type * as Checker from "@quorate/jepsen-style";
-import { type Context, LONG_MS } from "./context.js";
+import type * as Checker from "#checker";
+import { type Context, LONG_MS } from "./context.ts";
 
 export async function recordedHistories({ quorate, load }: Context): Promise<void> {
   const { Recorder, InputError, check, checkFile, report } = await load<typeof Checker>("quorate/checker");

@@ -1,4 +1,4 @@
-import type * as Sdk from "@quorate/sdk";
+import type * as Sdk from "#sdk";
 
 /** What each part of the program works with. */
 export interface Context {

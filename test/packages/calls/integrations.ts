@@ -4,12 +4,12 @@ import type * as Grpc from "@grpc/grpc-js";
 import type * as OpenFeatureSdk from "@openfeature/server-sdk";
 import type * as Telemetry from "@opentelemetry/api";
 import type * as Traces from "@opentelemetry/sdk-trace";
-import type * as Resolver from "@quorate/sdk/grpc-resolver";
-import type * as Flags from "@quorate/sdk/openfeature";
-import type * as Instrumentation from "@quorate/sdk/opentelemetry";
-import type * as Testing from "@quorate/testing";
-import { eventually } from "../../eventually.js";
-import { type Context, LONG_MS, patient } from "./context.js";
+import type * as Resolver from "#sdk/grpc-resolver";
+import type * as Flags from "#sdk/openfeature";
+import type * as Instrumentation from "#sdk/opentelemetry";
+import type * as Testing from "#testing";
+import { eventually } from "../../eventually.ts";
+import { type Context, LONG_MS, patient } from "./context.ts";
 
 export async function grpcResolver({ quorate, endpoint, load }: Context): Promise<void> {
   const { Client, credentials, experimental } = await load<typeof Grpc>("@grpc/grpc-js");

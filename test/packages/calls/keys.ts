@@ -1,5 +1,5 @@
 import { deepStrictEqual as equal, ok, rejects } from "node:assert";
-import { type Context, collect, LONG_MS } from "./context.js";
+import { type Context, collect, LONG_MS } from "./context.ts";
 
 export async function keys({ quorate }: Context): Promise<void> {
   const { revision } = await quorate.put("/keys/a", "[1]");

@@ -4,15 +4,15 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { resolve } from "node:path";
 import { pathToFileURL } from "node:url";
-import type * as Sdk from "@quorate/sdk";
-import { authentication, cluster } from "./administration.js";
-import { CallTracker } from "./call-tracker.js";
-import { models, recordedHistories } from "./checker.js";
-import { LONG_MS, patient } from "./context.js";
-import { grpcResolver, openFeature, openTelemetry, testCluster } from "./integrations.js";
-import { errors, keys, leases, transactions } from "./keys.js";
-import { barriers, elections, gate, locks, queues, work } from "./ownership.js";
-import { caches, configurations, discovery } from "./readers.js";
+import type * as Sdk from "#sdk";
+import { authentication, cluster } from "./administration.ts";
+import { CallTracker } from "./call-tracker.ts";
+import { models, recordedHistories } from "./checker.ts";
+import { LONG_MS, patient } from "./context.ts";
+import { grpcResolver, openFeature, openTelemetry, testCluster } from "./integrations.ts";
+import { errors, keys, leases, transactions } from "./keys.ts";
+import { barriers, elections, gate, locks, queues, work } from "./ownership.ts";
+import { caches, configurations, discovery } from "./readers.ts";
 
 /** Members that applications do not call. Every other function needs a call in one of the parts. */
 const ignored = [

@@ -1,7 +1,7 @@
 import { deepStrictEqual as equal, ok, rejects, throws } from "node:assert";
 import { inspect } from "node:util";
-import { eventually } from "../../eventually.js";
-import { type Context, LONG_MS } from "./context.js";
+import { eventually } from "../../eventually.ts";
+import { type Context, LONG_MS } from "./context.ts";
 
 export async function locks({ quorate, sdk }: Context): Promise<void> {
   await using lock = await quorate.lock("/locks/a");

@@ -1,7 +1,7 @@
 import { deepStrictEqual as equal, ok, rejects } from "node:assert";
 import type * as Valibot from "valibot";
-import { eventually } from "../../eventually.js";
-import type { Context } from "./context.js";
+import { eventually } from "../../eventually.ts";
+import type { Context } from "./context.ts";
 
 export async function caches({ quorate }: Context): Promise<void> {
   await using cache = await quorate.cache("/cached");

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { regressions } from "./comparison.js";
+import { regressions } from "./comparison.ts";
 
 it("the cross-version comparison reports changed, failed and missing checks, but not new fields or fixed errors", () => {
   const [one, error] = [{ value: { a: 1 } }, { error: "denied" }];

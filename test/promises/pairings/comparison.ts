@@ -1,5 +1,5 @@
-import { includes } from "../data.js";
-import type { Results } from "./pairing.js";
+import { includes } from "../data.ts";
+import type { Results } from "./pairing.ts";
 
 /**
  * Returns the checks that succeeded in `before` but now fail or return a different result. New fields are

@@ -1,5 +1,5 @@
-import { root } from "../../cli/cli-run.js";
-import { collect, etcd, type Scenario, startNode } from "./pairing.js";
+import { root } from "../../cli/cli-run.ts";
+import { collect, etcd, type Scenario, startNode } from "./pairing.ts";
 
 const prefixPermission: Scenario = async ({ connect, check, cluster }) => {
   await etcd(cluster, "auth/role/add", { name: "app" });

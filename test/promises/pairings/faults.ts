@@ -4,8 +4,8 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { root } from "../../cli/cli-run.js";
-import type { Checkouts } from "./pairing.js";
+import { root } from "../../cli/cli-run.ts";
+import type { Checkouts } from "./pairing.ts";
 
 /** Runs `mixed-locks.mjs` on new nodes under the fault tester. A failed run keeps its files. */
 export async function problemsUnderFaults(checkouts: Checkouts): Promise<string[]> {

@@ -1,12 +1,12 @@
-import { root } from "../../cli/cli-run.js";
-import { checkoutOf } from "../checkout.js";
-import { previousRelease } from "../released.js";
-import { failures, needsUpgrade, regressions } from "./comparison.js";
-import { etcdScenarios } from "./etcd-scenarios.js";
-import { problemsUnderFaults } from "./faults.js";
-import { nativeScenarios } from "./native-scenarios.js";
-import { resultsOf } from "./pairing.js";
-import { problemsOfUpgrade } from "./upgrade.js";
+import { root } from "../../cli/cli-run.ts";
+import { checkoutOf } from "../checkout.ts";
+import { previousRelease } from "../released.ts";
+import { failures, needsUpgrade, regressions } from "./comparison.ts";
+import { etcdScenarios } from "./etcd-scenarios.ts";
+import { problemsUnderFaults } from "./faults.ts";
+import { nativeScenarios } from "./native-scenarios.ts";
+import { resultsOf } from "./pairing.ts";
+import { problemsOfUpgrade } from "./upgrade.ts";
 
 // Runs the scenarios for all four combinations of old and new clients and servers. A check that passes with
 // the old client and server must give the same result in every combination, except that a new client may ask

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { collect, post, type Scenario, startNode } from "./pairing.js";
+import { collect, post, type Scenario, startNode } from "./pairing.ts";
 
 /** Replaces each primitive in a JSON value with its type name. */
 function shapeOf(value: unknown): unknown {

@@ -1,9 +1,9 @@
 import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import type * as Sdk from "@quorate/sdk";
-import { LocalCluster } from "../../cluster/local-cluster.js";
-import { sdkOf, serverOf } from "../checkout.js";
+import type * as Sdk from "#sdk";
+import { LocalCluster } from "../../cluster/local-cluster.ts";
+import { sdkOf, serverOf } from "../checkout.ts";
 
 /** The timeout of every request and check, far above what a busy test machine needs. */
 const TIMEOUT_MS = 60_000;

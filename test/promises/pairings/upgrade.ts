@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
-import type { Quorate } from "@quorate/sdk";
-import { LocalCluster } from "../../cluster/local-cluster.js";
-import { waitForReadiness } from "../../cluster/readiness.js";
-import { eventuallyPasses } from "../../eventually.js";
-import { sdkOf, serverOf } from "../checkout.js";
-import { needsUpgrade } from "./comparison.js";
-import { type Checkouts, collect, runCli, timeouts } from "./pairing.js";
+import type { Quorate } from "#sdk";
+import { LocalCluster } from "../../cluster/local-cluster.ts";
+import { waitForReadiness } from "../../cluster/readiness.ts";
+import { eventuallyPasses } from "../../eventually.ts";
+import { sdkOf, serverOf } from "../checkout.ts";
+import { needsUpgrade } from "./comparison.ts";
+import { type Checkouts, collect, runCli, timeouts } from "./pairing.ts";
 
 /** Takes each kind of lock below a directory. */
 function acquisitions(client: Quorate, directory: string) {

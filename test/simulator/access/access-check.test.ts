@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import { create } from "@bufbuild/protobuf";
 import { Metadata } from "@grpc/grpc-js";
+import { beforeEach, describe, expect, it } from "vitest";
 import {
   ErrorCode,
   GetRequestSchema,
@@ -9,13 +10,12 @@ import {
   SessionRequestSchema,
   WatchReplySchema,
   WatchRequestSchema,
-} from "@quorate/proto";
-import { beforeEach, describe, expect, it } from "vitest";
-import { authKey, authOnKey, authValue, type Value } from "../../../server/src/state-machine/index.js";
-import { Process } from "../world/process.js";
-import { Random } from "../world/random.js";
-import { AccessCheck } from "./access-check.js";
-import { PermissionHistory } from "./permission-history.js";
+} from "#proto";
+import { authKey, authOnKey, authValue, type Value } from "../../../server/src/state-machine/index.ts";
+import { Process } from "../world/process.ts";
+import { Random } from "../world/random.ts";
+import { AccessCheck } from "./access-check.ts";
+import { PermissionHistory } from "./permission-history.ts";
 
 const SESSION = "/quorate.v1.SessionService/Connect";
 const WATCH = "/quorate.v1.WatchService/Watch";

@@ -8,12 +8,12 @@ import {
   type WatchEvents,
   type WatchReply,
   type WatchRequest,
-} from "@quorate/proto";
-import { violated } from "../invariants/violation.js";
-import type { Process } from "../world/process.js";
-import { type Asked, hasChanged, mayDo, type Need, needsOf } from "./needs.js";
-import { NodeRights } from "./node-rights.js";
-import type { PermissionHistory, RightsState } from "./permission-history.js";
+} from "#proto";
+import { violated } from "../invariants/violation.ts";
+import type { Process } from "../world/process.ts";
+import { type Asked, hasChanged, mayDo, type Need, needsOf } from "./needs.ts";
+import { NodeRights } from "./node-rights.ts";
+import type { PermissionHistory, RightsState } from "./permission-history.ts";
 
 const SESSION = "/quorate.v1.SessionService/Connect";
 const WATCH = "/quorate.v1.WatchService/Watch";

@@ -1,8 +1,8 @@
 import * as fc from "fast-check";
 import { expect, it } from "vitest";
-import { UserPermissions } from "../../../server/src/state-machine/auth/user-permissions.js";
-import { mayDo } from "./needs.js";
-import type { RightsState } from "./permission-history.js";
+import { UserPermissions } from "../../../server/src/state-machine/auth/user-permissions.ts";
+import { mayDo } from "./needs.ts";
+import type { RightsState } from "./permission-history.ts";
 
 const rights = ["list", "read", "watch", "write", "delete"] as const;
 const path = fc

@@ -6,8 +6,8 @@ import {
   type TxnOperation,
   type TxnOperationResult,
   type TxnRequest,
-} from "@quorate/proto";
-import type { RightsState, RuleSeen } from "./permission-history.js";
+} from "#proto";
+import type { RightsState, RuleSeen } from "./permission-history.ts";
 
 /** A required permission on a path or, with `recursive`, on a whole subtree. */
 export interface Need {

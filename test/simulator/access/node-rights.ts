@@ -1,5 +1,5 @@
-import type { Process } from "../world/process.js";
-import type { PermissionHistory, RightsState } from "./permission-history.js";
+import type { Process } from "../world/process.ts";
+import type { PermissionHistory, RightsState } from "./permission-history.ts";
 
 /**
  * A version of the permissions on a server, and the global simulation time at which the server applied it.

@@ -1,4 +1,4 @@
-import type { Change } from "../../../server/src/state-machine/index.js";
+import type { Change } from "../../../server/src/state-machine/index.ts";
 
 /** A rule of a role. */
 export interface RuleSeen {

@@ -1,8 +1,8 @@
-import type { Command } from "../../../server/src/state-machine/index.js";
-import type { CommandEffect } from "../invariants/command-effect.js";
-import { userOf } from "../invariants/same.js";
-import { violated } from "../invariants/violation.js";
-import type { PermissionHistory } from "./permission-history.js";
+import type { Command } from "../../../server/src/state-machine/index.ts";
+import type { CommandEffect } from "../invariants/command-effect.ts";
+import { userOf } from "../invariants/same.ts";
+import { violated } from "../invariants/violation.ts";
+import type { PermissionHistory } from "./permission-history.ts";
 
 /**
  * The AUTH invariant, checked on the log: only its owner can use a session. Each change records its user if

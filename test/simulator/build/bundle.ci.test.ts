@@ -1,6 +1,6 @@
 import { readFile } from "node:fs/promises";
 import { expect, it } from "vitest";
-import { bundleSimulation, withBundleFolder } from "./bundle.js";
+import { bundleSimulation, withBundleFolder } from "./bundle.ts";
 
 it("the simulation does not depend on how its process was started", async () => {
   const code = await withBundleFolder(async (folder) => readFile(await bundleSimulation(folder), "utf8"));

@@ -1,19 +1,12 @@
 import { createHash } from "node:crypto";
 import { mkdir, mkdtemp, readFile, rm } from "node:fs/promises";
-import { dirname, join, relative, sep } from "node:path";
-import { fileURLToPath } from "node:url";
+import { join, relative, sep } from "node:path";
 import { type Plugin, rolldown } from "rolldown";
-import { applyEdits } from "../mutations/edits.js";
-import type { Patch } from "../mutations/mutation.js";
+import { applyEdits } from "../mutations/edits.ts";
+import type { Patch } from "../mutations/mutation.ts";
 
-/** The checkout's root directory. Works from both this file and its compiled copy. */
-export const root = findRoot();
-
-function findRoot(): string {
-  const here = dirname(fileURLToPath(import.meta.url));
-  const at = here.lastIndexOf(`${sep}test${sep}`);
-  return here.slice(0, at);
-}
+/** The checkout's root directory. */
+export const root = join(import.meta.dirname, "../../..");
 
 const simulator = join(root, "test", "simulator");
 const inSimulator = (path: string): string => join(simulator, path);
@@ -37,14 +30,6 @@ const replacedFiles: ReadonlyMap<string, string> = new Map([
   [join(root, "sdk/src/endpoints/name-resolver.ts"), inSimulator("network/client-names.ts")],
   [join(root, "sdk/src/endpoints/dials.ts"), inSimulator("network/client-socket.ts")],
   version,
-]);
-
-/** Maps each workspace to its source path. */
-const workspaces: ReadonlyMap<string, string> = new Map([
-  ["@quorate/proto", join(root, "proto/src/index.ts")],
-  ["@quorate/proto/etcd", join(root, "proto/src/etcd.ts")],
-  ["@quorate/sdk", join(root, "sdk/src/index.ts")],
-  ["@quorate/jepsen-style", join(root, "jepsen-style/src/index.ts")],
 ]);
 
 /** Globals for time and randomness, and their replacements in the code under test and in the workloads. */
@@ -71,10 +56,7 @@ function isMachinery(importer: string | undefined): boolean {
   return !path.startsWith("..") && !path.startsWith(`workload${sep}`);
 }
 
-/**
- * Resolves workspaces to their sources, and replaces modules and files. Packages are imported at run time,
- * unless they are bundled for a faster start.
- */
+/** Replaces modules and files. Packages are imported at run time, unless they are bundled for a faster start. */
 function replacementPlugin(
   modules: ReadonlyMap<string, string>,
   files: ReadonlyMap<string, string>,
@@ -83,15 +65,11 @@ function replacementPlugin(
   return {
     name: "quorate-simulated-world",
     async resolveId(specifier, importer, options) {
-      const workspace = workspaces.get(specifier);
-      if (workspace !== undefined) return workspace;
-      const shared = /^(?:@quorate\/|#)common\/(.+)$/.exec(specifier)?.[1];
-      if (shared !== undefined) return join(root, "common/src", `${shared}.ts`);
-      if (!specifier.startsWith(".") && !specifier.startsWith("/")) {
+      if (!/^[./#]/.test(specifier)) {
         const replaced = isMachinery(importer) ? undefined : modules.get(specifier);
         return bundlesPackages ? null : (replaced ?? { id: specifier, external: true });
       }
-      const resolved = await this.resolve(specifier.replace(/\.js$/, ".ts"), importer, {
+      const resolved = await this.resolve(specifier, importer, {
         ...options,
         skipSelf: true,
       });
@@ -127,7 +105,7 @@ function mutationPlugin(mutation: Patch): Plugin {
  * packages.
  */
 export async function withBundleFolder<Result>(work: (folder: string) => Promise<Result>): Promise<Result> {
-  const parent = join(root, "test", "dist");
+  const parent = join(root, "node_modules", ".cache");
   await mkdir(parent, { recursive: true });
   const folder = await mkdtemp(join(parent, "bundle-"));
   try {

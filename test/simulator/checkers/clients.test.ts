@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { HandMadeRun, violationOf } from "../invariants/hand-made-run.test-support.js";
-import type { Answer, Call } from "../observation.js";
+import { HandMadeRun, violationOf } from "../invariants/hand-made-run.test-support.ts";
+import type { Answer, Call } from "../observation.ts";
 
 const get = (path: string): Call => ({ f: "get", path, serializable: undefined, revision: 0 });
 const put = (path: string, value: string): Call => ({ f: "put", path, value, fence: undefined });

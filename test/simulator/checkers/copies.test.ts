@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { HandMadeRun, violationOf } from "../invariants/hand-made-run.test-support.js";
+import { HandMadeRun, violationOf } from "../invariants/hand-made-run.test-support.ts";
 
 const [left, right] = ["/c/left", "/c/right"];
 

@@ -1,9 +1,9 @@
-import { textOf } from "../invariants/entry-text.js";
-import type { ReferenceHistory } from "../invariants/reference-history.js";
-import { sameSeen } from "../invariants/same.js";
-import { violated } from "../invariants/violation.js";
-import type { ClientEvent } from "../observation.js";
-import { configPath } from "../workload/copies.js";
+import { textOf } from "../invariants/entry-text.ts";
+import type { ReferenceHistory } from "../invariants/reference-history.ts";
+import { sameSeen } from "../invariants/same.ts";
+import { violated } from "../invariants/violation.ts";
+import type { ClientEvent } from "../observation.ts";
+import { configPath } from "../workload/copies.ts";
 
 type CacheSeen = Extract<ClientEvent, { kind: "cacheSeen" }>;
 type ConfigSeen = Extract<ClientEvent, { kind: "configSeen" }>;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { HandMadeRun, violationOf } from "../invariants/hand-made-run.test-support.js";
+import { HandMadeRun, violationOf } from "../invariants/hand-made-run.test-support.ts";
 
 describe("CODE", () => {
   const told: readonly [string, (run: HandMadeRun, code: string) => void][] = [

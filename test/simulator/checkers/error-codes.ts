@@ -1,6 +1,6 @@
-import type { QuorateErrorCode } from "@quorate/sdk";
-import { violated } from "../invariants/violation.js";
-import type { ClientEvent } from "../observation.js";
+import type { QuorateErrorCode } from "#sdk";
+import { violated } from "../invariants/violation.ts";
+import type { ClientEvent } from "../observation.ts";
 
 /**
  * The error codes that a simulated client may receive. Others cannot occur, because workloads never send

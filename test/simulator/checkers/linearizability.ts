@@ -8,11 +8,11 @@ import {
   REGISTER_INITIAL,
   type RegisterCall,
   registerModel,
-} from "@quorate/jepsen-style";
-import { textOf } from "../invariants/entry-text.js";
-import { violated } from "../invariants/violation.js";
-import type { Answer, Call, EntrySeen } from "../observation.js";
-import type { OperationRecord } from "./operation-log.js";
+} from "#checker";
+import { textOf } from "../invariants/entry-text.ts";
+import { violated } from "../invariants/violation.ts";
+import type { Answer, Call, EntrySeen } from "../observation.ts";
+import type { OperationRecord } from "./operation-log.ts";
 
 /** Result of a linearizability check that found no violation. */
 export interface LinearizabilitySummary {

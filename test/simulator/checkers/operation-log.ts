@@ -1,4 +1,4 @@
-import type { Answer, Call, ClientEvent } from "../observation.js";
+import type { Answer, Call, ClientEvent } from "../observation.ts";
 
 type OperationEvent = Extract<ClientEvent, { operation: number }>;
 

@@ -1,10 +1,10 @@
-import type { Change } from "../../../server/src/state-machine/index.js";
-import { textOf } from "../invariants/entry-text.js";
-import type { ReferenceHistory } from "../invariants/reference-history.js";
-import { sameSeen } from "../invariants/same.js";
-import { violated } from "../invariants/violation.js";
-import type { Answer, Call, EntrySeen } from "../observation.js";
-import type { OperationRecord } from "./operation-log.js";
+import type { Change } from "../../../server/src/state-machine/index.ts";
+import { textOf } from "../invariants/entry-text.ts";
+import type { ReferenceHistory } from "../invariants/reference-history.ts";
+import { sameSeen } from "../invariants/same.ts";
+import { violated } from "../invariants/violation.ts";
+import type { Answer, Call, EntrySeen } from "../observation.ts";
+import type { OperationRecord } from "./operation-log.ts";
 
 type CallOf<F extends Call["f"]> = Extract<Call, { f: F }>;
 type AnswerOf<F extends Answer["f"]> = Extract<Answer, { f: F }>;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { command, violationOf } from "../invariants/hand-made-run.test-support.js";
-import type { WatchEventSeen } from "../observation.js";
-import { WatchRun } from "./watch-run.test-support.js";
+import { command, violationOf } from "../invariants/hand-made-run.test-support.ts";
+import type { WatchEventSeen } from "../observation.ts";
+import { WatchRun } from "./watch-run.test-support.ts";
 
 describe("a legal watch", () => {
   it("accepts a watch that delivers every change once, from the requested revision", () => {

@@ -1,9 +1,9 @@
-import { type Change, timeOfChange } from "../../../server/src/state-machine/index.js";
-import type { ReferenceHistory } from "../invariants/reference-history.js";
-import { sameSeen, sameTime, userOf } from "../invariants/same.js";
-import type { WatchEventSeen } from "../observation.js";
-import { type RelistBase, RelistCheck } from "./watch-relist.js";
-import { kindOf, type Opened, Watched } from "./watched.js";
+import { type Change, timeOfChange } from "../../../server/src/state-machine/index.ts";
+import type { ReferenceHistory } from "../invariants/reference-history.ts";
+import { sameSeen, sameTime, userOf } from "../invariants/same.ts";
+import type { WatchEventSeen } from "../observation.ts";
+import { type RelistBase, RelistCheck } from "./watch-relist.ts";
+import { kindOf, type Opened, Watched } from "./watched.ts";
 
 /**
  * A watch that is streaming changes. It has delivered all changes before revision `reached`, and some or all

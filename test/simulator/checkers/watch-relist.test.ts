@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { command, violationOf } from "../invariants/hand-made-run.test-support.js";
-import type { WatchEventSeen } from "../observation.js";
-import { type Opened, WatchRun } from "./watch-run.test-support.js";
+import { command, violationOf } from "../invariants/hand-made-run.test-support.ts";
+import type { WatchEventSeen } from "../observation.ts";
+import { type Opened, WatchRun } from "./watch-run.test-support.ts";
 
 /**
  * Extends WatchRun: /w/b is deleted at revision 6, /w/d is put at 7, and history is compacted to `compacted`.

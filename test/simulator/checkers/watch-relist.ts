@@ -1,6 +1,6 @@
-import { sameSeen } from "../invariants/same.js";
-import type { WatchEventSeen } from "../observation.js";
-import type { Watched } from "./watched.js";
+import { sameSeen } from "../invariants/same.ts";
+import type { WatchEventSeen } from "../observation.ts";
+import type { Watched } from "./watched.ts";
 
 /** The state of a watch before a relist. */
 export interface RelistBase {

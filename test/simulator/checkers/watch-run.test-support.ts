@@ -1,6 +1,6 @@
-import { command, del, HandMadeRun, put } from "../invariants/hand-made-run.test-support.js";
-import type { WatchEventSeen } from "../observation.js";
-import type { Opened } from "./watched.js";
+import { command, del, HandMadeRun, put } from "../invariants/hand-made-run.test-support.ts";
+import type { WatchEventSeen } from "../observation.ts";
+import type { Opened } from "./watched.ts";
 
 export type { Opened };
 

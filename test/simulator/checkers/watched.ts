@@ -1,7 +1,7 @@
-import type { Change } from "../../../server/src/state-machine/index.js";
-import type { ReferenceHistory } from "../invariants/reference-history.js";
-import { violated } from "../invariants/violation.js";
-import type { ClientEvent, WatchEventSeen } from "../observation.js";
+import type { Change } from "../../../server/src/state-machine/index.ts";
+import type { ReferenceHistory } from "../invariants/reference-history.ts";
+import { violated } from "../invariants/violation.ts";
+import type { ClientEvent, WatchEventSeen } from "../observation.ts";
 
 export type Opened = Extract<ClientEvent, { kind: "watchOpened" }>;
 

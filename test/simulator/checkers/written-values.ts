@@ -1,8 +1,8 @@
-import { textOf } from "../invariants/entry-text.js";
-import type { ReferenceHistory } from "../invariants/reference-history.js";
-import { violated } from "../invariants/violation.js";
-import type { Call } from "../observation.js";
-import type { OperationRecord } from "./operation-log.js";
+import { textOf } from "../invariants/entry-text.ts";
+import type { ReferenceHistory } from "../invariants/reference-history.ts";
+import { violated } from "../invariants/violation.ts";
+import type { Call } from "../observation.ts";
+import type { OperationRecord } from "./operation-log.ts";
 
 interface Written {
   readonly path: string;

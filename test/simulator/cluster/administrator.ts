@@ -1,12 +1,12 @@
-import type { Administration } from "../faults/scene.js";
-import type { Observer } from "../observation.js";
-import type { SimulationOptions } from "../run/options.js";
-import { AdministrationProgram } from "../workload/administration.js";
-import { Process } from "../world/process.js";
-import type { Random } from "../world/random.js";
-import type { World } from "../world/world.js";
-import type { SimulatedCluster } from "./cluster.js";
-import { clientAddress, nextPeerPort, peerAddress, type SimulatedNode } from "./simulated-node.js";
+import type { Administration } from "../faults/scene.ts";
+import type { Observer } from "../observation.ts";
+import type { SimulationOptions } from "../run/options.ts";
+import { AdministrationProgram } from "../workload/administration.ts";
+import { Process } from "../world/process.ts";
+import type { Random } from "../world/random.ts";
+import type { World } from "../world/world.ts";
+import type { SimulatedCluster } from "./cluster.ts";
+import { clientAddress, nextPeerPort, peerAddress, type SimulatedNode } from "./simulated-node.ts";
 
 /** Random membership changes keep the cluster size within these bounds. */
 const VOTERS_MIN = 3;

@@ -1,7 +1,7 @@
-import { type LogPosition, Raft } from "../../../server/src/raft/index.js";
-import { after } from "../method-observer.js";
-import type { Process } from "../world/process.js";
-import { currentProcess } from "../world/world.js";
+import { type LogPosition, Raft } from "../../../server/src/raft/index.ts";
+import { after } from "../method-observer.ts";
+import type { Process } from "../world/process.ts";
+import { currentProcess } from "../world/world.ts";
 
 let told: (process: Process, position: LogPosition) => void = () => undefined;
 

@@ -1,13 +1,13 @@
-import { LowSpaceControl } from "../../../server/src/node/maintenance/low-space-control.js";
-import { Autopilot } from "../../../server/src/node/members/autopilot.js";
-import { LowSpaceHandOver } from "../../../server/src/node/members/leadership/low-space-hand-over.js";
-import { RaftCore } from "../../../server/src/raft/core.js";
-import { Raft } from "../../../server/src/raft/raft.js";
-import type { Decisions } from "../invariants/decisions.js";
-import { after, before, intercept } from "../method-observer.js";
-import type { Process } from "../world/process.js";
-import { currentProcess, currentWorld } from "../world/world.js";
-import { Knowledge } from "./knowledge.js";
+import { LowSpaceControl } from "../../../server/src/node/maintenance/low-space-control.ts";
+import { Autopilot } from "../../../server/src/node/members/autopilot.ts";
+import { LowSpaceHandOver } from "../../../server/src/node/members/leadership/low-space-hand-over.ts";
+import { RaftCore } from "../../../server/src/raft/core.ts";
+import { Raft } from "../../../server/src/raft/raft.ts";
+import type { Decisions } from "../invariants/decisions.ts";
+import { after, before, intercept } from "../method-observer.ts";
+import type { Process } from "../world/process.ts";
+import { currentProcess, currentWorld } from "../world/world.ts";
+import { Knowledge } from "./knowledge.ts";
 
 /** Dependencies for checking the decisions that servers make automatically. */
 export interface DecisionChecker {

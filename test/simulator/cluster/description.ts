@@ -1,4 +1,4 @@
-import type { SimulatedNode } from "./simulated-node.js";
+import type { SimulatedNode } from "./simulated-node.ts";
 
 /** Returns a short description of every node. */
 export function describeNodes(nodes: readonly SimulatedNode[]): string {

@@ -1,13 +1,13 @@
-import type { ServerOptions } from "../../../server/src/options/server-options.js";
-import { startServer } from "../../../server/src/server.js";
-import type { SimulatedDisk } from "../disk/simulated-disk.js";
-import { simulatedStorage } from "../disk/simulated-storage.js";
-import type { Process } from "../world/process.js";
-import type { World } from "../world/world.js";
-import { isDisowned } from "./node-end.js";
-import { loggerOf } from "./server-options.js";
-import type { SimulatedNode } from "./simulated-node.js";
-import { Unexpected } from "./unexpected.js";
+import type { ServerOptions } from "../../../server/src/options/server-options.ts";
+import { startServer } from "../../../server/src/server.ts";
+import type { SimulatedDisk } from "../disk/simulated-disk.ts";
+import { simulatedStorage } from "../disk/simulated-storage.ts";
+import type { Process } from "../world/process.ts";
+import type { World } from "../world/world.ts";
+import { isDisowned } from "./node-end.ts";
+import { loggerOf } from "./server-options.ts";
+import type { SimulatedNode } from "./simulated-node.ts";
+import { Unexpected } from "./unexpected.ts";
 
 /** What DirectoryCopies needs to start processes. */
 export interface DirectoryCopiesParts {

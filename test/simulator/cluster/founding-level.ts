@@ -1,7 +1,7 @@
-import { decodeBatch } from "../../../server/src/codec/command-codec.js";
-import { Raft } from "../../../server/src/raft/index.js";
-import { after } from "../method-observer.js";
-import { currentWorld, type World } from "../world/world.js";
+import { decodeBatch } from "../../../server/src/codec/command-codec.ts";
+import { Raft } from "../../../server/src/raft/index.ts";
+import { after } from "../method-observer.ts";
+import { currentWorld, type World } from "../world/world.ts";
 
 /** The index of the entry that follows the first leader's no-op and configuration. */
 const FIRST_COMMANDS_INDEX = 3;

@@ -1,12 +1,12 @@
-import { Node } from "../../../server/src/node/node.js";
-import { PeerCalls } from "../../../server/src/node/peer-calls.js";
-import { violated } from "../invariants/violation.js";
-import { before } from "../method-observer.js";
-import { zoneOf } from "../network/names.js";
-import type { SimulationOptions } from "../run/options.js";
-import type { Process } from "../world/process.js";
-import { currentProcess, currentWorld, type World } from "../world/world.js";
-import type { SimulatedNode } from "./simulated-node.js";
+import { Node } from "../../../server/src/node/node.ts";
+import { PeerCalls } from "../../../server/src/node/peer-calls.ts";
+import { violated } from "../invariants/violation.ts";
+import { before } from "../method-observer.ts";
+import { zoneOf } from "../network/names.ts";
+import type { SimulationOptions } from "../run/options.ts";
+import type { Process } from "../world/process.ts";
+import { currentProcess, currentWorld, type World } from "../world/world.ts";
+import type { SimulatedNode } from "./simulated-node.ts";
 
 /** Maximum delay of a leader's response, in heartbeats. */
 const ECHO_HEARTBEATS = 2;

@@ -1,10 +1,10 @@
-import { Lessor } from "../../../server/src/node/leases/lessor.js";
-import { PeerOutbox } from "../../../server/src/node/peer-outbox.js";
-import { Requests } from "../../../server/src/node/requests/requests.js";
-import type { Checkpoint } from "../../../server/src/state-machine/index.js";
-import { before, intercept } from "../method-observer.js";
-import type { Process } from "../world/process.js";
-import { currentProcess, currentWorld } from "../world/world.js";
+import { Lessor } from "../../../server/src/node/leases/lessor.ts";
+import { PeerOutbox } from "../../../server/src/node/peer-outbox.ts";
+import { Requests } from "../../../server/src/node/requests/requests.ts";
+import type { Checkpoint } from "../../../server/src/state-machine/index.ts";
+import { before, intercept } from "../method-observer.ts";
+import type { Process } from "../world/process.ts";
+import { currentProcess, currentWorld } from "../world/world.ts";
 
 /** The renewals of one lease that are in flight on a process. */
 interface InFlight {

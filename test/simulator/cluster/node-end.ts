@@ -1,7 +1,7 @@
-import { UnknownFormat } from "../../../server/src/codec/command-format.js";
-import { InvariantViolation } from "../../../server/src/raft/index.js";
-import { DiskFailure, SimulatedCrash } from "../disk/disk-faults.js";
-import type { SimulatedNode } from "./simulated-node.js";
+import { UnknownFormat } from "../../../server/src/codec/command-format.ts";
+import { InvariantViolation } from "../../../server/src/raft/index.ts";
+import { DiskFailure, SimulatedCrash } from "../disk/disk-faults.ts";
+import type { SimulatedNode } from "./simulated-node.ts";
 
 /** Returns whether the node exited because it found data from a newer version, or was too old to join. */
 export function isTooNew(error: unknown): boolean {

@@ -1,15 +1,15 @@
 import type { Metadata } from "@grpc/grpc-js";
-import type { ExchangeRequest } from "@quorate/proto";
-import type { Applied, Command, StateMachine } from "../../../server/src/state-machine/index.js";
-import { promisesIn } from "../network/wire-taps.js";
-import type { Observer } from "../observation.js";
-import type { Process } from "../world/process.js";
-import { observeAppends } from "./append-taps.js";
-import { coreOf, RaftView } from "./raft-view.js";
-import { observeReads } from "./read-taps.js";
-import type { SimulatedNode } from "./simulated-node.js";
-import { observeApply, restored } from "./state-machine-taps.js";
-import { observeTerms } from "./term-taps.js";
+import type { ExchangeRequest } from "#proto";
+import type { Applied, Command, StateMachine } from "../../../server/src/state-machine/index.ts";
+import { promisesIn } from "../network/wire-taps.ts";
+import type { Observer } from "../observation.ts";
+import type { Process } from "../world/process.ts";
+import { observeAppends } from "./append-taps.ts";
+import { coreOf, RaftView } from "./raft-view.ts";
+import { observeReads } from "./read-taps.ts";
+import type { SimulatedNode } from "./simulated-node.ts";
+import { observeApply, restored } from "./state-machine-taps.ts";
+import { observeTerms } from "./term-taps.ts";
 
 /** Reports node events to the observer. Ignores processes that run on a copied data directory. */
 export class NodeReports {

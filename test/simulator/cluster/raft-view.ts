@@ -1,9 +1,9 @@
-import { RaftCore } from "../../../server/src/raft/core.js";
-import type { LogEntry } from "../../../server/src/raft/index.js";
-import { before } from "../method-observer.js";
-import type { Membership, NodeView } from "../observation.js";
-import type { Process } from "../world/process.js";
-import { currentProcess } from "../world/world.js";
+import { RaftCore } from "../../../server/src/raft/core.ts";
+import type { LogEntry } from "../../../server/src/raft/index.ts";
+import { before } from "../method-observer.ts";
+import type { Membership, NodeView } from "../observation.ts";
+import type { Process } from "../world/process.ts";
+import { currentProcess } from "../world/world.ts";
 
 const cores = new WeakMap<Process, RaftCore>();
 /** Number of pre-vote rounds started by each Raft core. */

@@ -1,10 +1,10 @@
-import type { Network } from "../network/network.js";
-import type { Readiness } from "../network/proxy.js";
-import type { SimulationOptions } from "../run/options.js";
-import type { Process } from "../world/process.js";
-import type { World } from "../world/world.js";
-import type { SimulatedCluster } from "./cluster.js";
-import type { SimulatedNode } from "./simulated-node.js";
+import type { Network } from "../network/network.ts";
+import type { Readiness } from "../network/proxy.ts";
+import type { SimulationOptions } from "../run/options.ts";
+import type { Process } from "../world/process.ts";
+import type { World } from "../world/world.ts";
+import type { SimulatedCluster } from "./cluster.ts";
+import type { SimulatedNode } from "./simulated-node.ts";
 
 /** Maximum cluster size for the exhaustive search for connected majorities. */
 const NODES_MAX = 10;

@@ -1,9 +1,9 @@
-import { Reads } from "../../../server/src/node/requests/reads.js";
-import { RaftCore } from "../../../server/src/raft/core.js";
-import { Raft } from "../../../server/src/raft/raft.js";
-import { before, intercept } from "../method-observer.js";
-import type { Process } from "../world/process.js";
-import { currentProcess } from "../world/world.js";
+import { Reads } from "../../../server/src/node/requests/reads.ts";
+import { RaftCore } from "../../../server/src/raft/core.ts";
+import { Raft } from "../../../server/src/raft/raft.ts";
+import { before, intercept } from "../method-observer.ts";
+import type { Process } from "../world/process.ts";
+import { currentProcess } from "../world/world.ts";
 
 /** Callbacks for the steps of a linearizable read, with the process in which each happens. */
 export interface ReadListener {

@@ -1,6 +1,6 @@
-import { violated } from "../invariants/violation.js";
-import type { RaftView } from "./raft-view.js";
-import type { SimulatedNode } from "./simulated-node.js";
+import { violated } from "../invariants/violation.ts";
+import type { RaftView } from "./raft-view.ts";
+import type { SimulatedNode } from "./simulated-node.ts";
 
 /**
  * The SPARE invariant: a dead voter is removed automatically only if the number of voters is even, so that

@@ -1,9 +1,9 @@
-import { violated } from "../invariants/violation.js";
-import type { Network } from "../network/network.js";
-import type { SimulationOptions } from "../run/options.js";
-import { nodeOf } from "./leader-contact-check.js";
-import { coreOf } from "./raft-view.js";
-import type { SimulatedNode } from "./simulated-node.js";
+import { violated } from "../invariants/violation.ts";
+import type { Network } from "../network/network.ts";
+import type { SimulationOptions } from "../run/options.ts";
+import { nodeOf } from "./leader-contact-check.ts";
+import { coreOf } from "./raft-view.ts";
+import type { SimulatedNode } from "./simulated-node.ts";
 
 /** Milliseconds until a new connection that hangs is closed: the reconnect delay plus two pings. */
 const CLOSED_MS = 11_000;

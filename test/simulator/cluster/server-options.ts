@@ -1,10 +1,10 @@
 import { type Logger, pino } from "pino";
-import { optionValues } from "../../../server/src/options/option-values.js";
-import type { ServerOptions } from "../../../server/src/options/server-options.js";
-import { servesEtcd } from "../run/etcd-theme.js";
-import type { SimulationOptions } from "../run/options.js";
-import type { Process } from "../world/process.js";
-import type { World } from "../world/world.js";
+import { optionValues } from "../../../server/src/options/option-values.ts";
+import type { ServerOptions } from "../../../server/src/options/server-options.ts";
+import { servesEtcd } from "../run/etcd-theme.ts";
+import type { SimulationOptions } from "../run/options.ts";
+import type { Process } from "../world/process.ts";
+import type { World } from "../world/world.ts";
 import {
   CLIENT_PORT,
   clientAddress,
@@ -13,7 +13,7 @@ import {
   etcdAddress,
   HTTP_PORT,
   type SimulatedNode,
-} from "./simulated-node.js";
+} from "./simulated-node.ts";
 
 /**
  * Minimum free disk space in bytes. A disk with the `lowOnSpace` fault has no free space; every other disk

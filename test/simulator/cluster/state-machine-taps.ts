@@ -1,9 +1,9 @@
-import { StateKeeper } from "../../../server/src/node/state/state-keeper.js";
-import { InvariantViolation } from "../../../server/src/raft/invariant.js";
-import { type Applied, type Command, loaded, StateMachine } from "../../../server/src/state-machine/index.js";
-import { after, intercept } from "../method-observer.js";
-import type { Process } from "../world/process.js";
-import { currentProcess } from "../world/world.js";
+import { StateKeeper } from "../../../server/src/node/state/state-keeper.ts";
+import { InvariantViolation } from "../../../server/src/raft/invariant.ts";
+import { type Applied, type Command, loaded, StateMachine } from "../../../server/src/state-machine/index.ts";
+import { after, intercept } from "../method-observer.ts";
+import type { Process } from "../world/process.ts";
+import { currentProcess } from "../world/world.ts";
 
 type ApplyListener = (
   process: Process,

@@ -1,14 +1,14 @@
-import { startServer } from "../../../server/src/server.js";
-import { SimulatedDisk } from "../disk/simulated-disk.js";
-import { simulatedStorage } from "../disk/simulated-storage.js";
-import { InvariantViolated } from "../invariants/violation.js";
-import { TWIN_PREFIX } from "../network/names.js";
-import type { Process } from "../world/process.js";
-import type { Random } from "../world/random.js";
-import type { DirectoryCopiesParts } from "./directory-copies.js";
-import { nodeOf } from "./leader-contact-check.js";
-import { loggerOf } from "./server-options.js";
-import { DATA_ROOT, type SimulatedNode } from "./simulated-node.js";
+import { startServer } from "../../../server/src/server.ts";
+import { SimulatedDisk } from "../disk/simulated-disk.ts";
+import { simulatedStorage } from "../disk/simulated-storage.ts";
+import { InvariantViolated } from "../invariants/violation.ts";
+import { TWIN_PREFIX } from "../network/names.ts";
+import type { Process } from "../world/process.ts";
+import type { Random } from "../world/random.ts";
+import type { DirectoryCopiesParts } from "./directory-copies.ts";
+import { nodeOf } from "./leader-contact-check.ts";
+import { loggerOf } from "./server-options.ts";
+import { DATA_ROOT, type SimulatedNode } from "./simulated-node.ts";
 
 interface Stranger {
   /** The member whose name and options this server copies. */

@@ -1,8 +1,8 @@
-import type { Message } from "../../../server/src/raft/index.js";
-import { Raft } from "../../../server/src/raft/raft.js";
-import { after } from "../method-observer.js";
-import type { Process } from "../world/process.js";
-import { currentProcess } from "../world/world.js";
+import type { Message } from "../../../server/src/raft/index.ts";
+import { Raft } from "../../../server/src/raft/raft.ts";
+import { after } from "../method-observer.ts";
+import type { Process } from "../world/process.ts";
+import { currentProcess } from "../world/world.ts";
 
 type TermListener = (process: Process, term: number) => void;
 

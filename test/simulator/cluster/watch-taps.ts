@@ -1,7 +1,7 @@
-import { WatchHub } from "../../../server/src/node/watches/watch-hub.js";
-import { before } from "../method-observer.js";
-import type { Process } from "../world/process.js";
-import { currentProcess } from "../world/world.js";
+import { WatchHub } from "../../../server/src/node/watches/watch-hub.ts";
+import { before } from "../method-observer.ts";
+import type { Process } from "../world/process.ts";
+import { currentProcess } from "../world/world.ts";
 
 const hubs = new WeakMap<Process, WatchHub>();
 

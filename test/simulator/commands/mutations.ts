@@ -1,12 +1,12 @@
 import yargs from "yargs";
 import { hideBin } from "yargs/helpers";
-import { bundleSimulation, withBundleFolder } from "../build/bundle.js";
-import { type Caught, huntInSimulation } from "../mutations/hunt.js";
-import type { Mutation } from "../mutations/mutation.js";
-import { mutations } from "../mutations/registry.js";
-import { affectsServers, huntOnServers } from "../mutations/server-hunt.js";
-import { defaultWorkers, Pool } from "../run/pool.js";
-import { EXIT_CODES, fail, wholeNumbers } from "./arguments.js";
+import { bundleSimulation, withBundleFolder } from "../build/bundle.ts";
+import { type Caught, huntInSimulation } from "../mutations/hunt.ts";
+import type { Mutation } from "../mutations/mutation.ts";
+import { mutations } from "../mutations/registry.ts";
+import { affectsServers, huntOnServers } from "../mutations/server-hunt.ts";
+import { defaultWorkers, Pool } from "../run/pool.ts";
+import { EXIT_CODES, fail, wholeNumbers } from "./arguments.ts";
 
 /** Maximum number of seeds to try before a mutation counts as not caught. */
 const SEEDS_MAX = 5_000;

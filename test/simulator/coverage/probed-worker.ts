@@ -1,11 +1,8 @@
 import { once } from "node:events";
-import { join } from "node:path";
 import { MessageChannel, type MessagePort, type ResourceLimits, Worker } from "node:worker_threads";
-import { root } from "../build/bundle.js";
-import type { Probed, RanFunctions } from "./probe.js";
+import type { Probed, RanFunctions } from "./probe.ts";
 
-/** The compiled file, since a thread cannot load TypeScript. */
-const probe = join(root, "test", "dist", "simulator", "coverage", "probe.js");
+const probe = new URL("./probe.ts", import.meta.url);
 
 /**
  * A worker thread that runs a bundle and collects coverage. `detailed` enables line coverage, which is

@@ -3,8 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { rolldown } from "rolldown";
 import { afterEach, expect, it } from "vitest";
-import { ProbedWorker } from "./probed-worker.js";
-import { ReachedCode } from "./reached-code.js";
+import { ProbedWorker } from "./probed-worker.ts";
+import { ReachedCode } from "./reached-code.ts";
 
 const source = `export function called(value: number): void {
   if (value > 1) {

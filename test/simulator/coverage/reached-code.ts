@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { SourceMap, type SourceMapPayload } from "node:module";
 import { dirname, relative, resolve } from "node:path";
-import type { RanFunctions } from "./probe.js";
+import type { RanFunctions } from "./probe.ts";
 
 /** A function in the source. */
 interface WrittenFunction {

@@ -1,4 +1,4 @@
-import type { Change } from "../../../server/src/state-machine/index.js";
+import type { Change } from "../../../server/src/state-machine/index.ts";
 
 /** Minimum number of empty rows before a table is compacted. */
 const EMPTY_ROWS_MIN = 64;

@@ -5,7 +5,7 @@ import {
   type Put,
   type Range,
   StateMachine,
-} from "../../../server/src/state-machine/index.js";
+} from "../../../server/src/state-machine/index.ts";
 
 /** Builds a put of a short string, in the form that the log codec decodes to. */
 export function put(key: string, text = "", options: Partial<Put> = {}): Put {

@@ -1,7 +1,7 @@
 import { resolve } from "node:path";
-import type { DirectoryLock } from "../../../server/src/storage/directory-lock.js";
-import { UnusableDataDirectory } from "../../../server/src/storage/errors.js";
-import { currentDisk } from "./simulated-disk.js";
+import type { DirectoryLock } from "../../../server/src/storage/directory-lock.ts";
+import { UnusableDataDirectory } from "../../../server/src/storage/errors.ts";
+import { currentDisk } from "./simulated-disk.ts";
 
 /** Replaces the SQLite lock: held by the current process until it releases the lock or ends. */
 export function lockDirectory(file: string): DirectoryLock {

@@ -1,8 +1,8 @@
-import type { LogEntry } from "../../../server/src/raft/index.js";
-import { Random } from "../world/random.js";
-import { type DiskFaults, noFaults } from "./disk-faults.js";
-import { closeSync, fsyncSync, mkdirSync, openSync, renameSync, writeSync } from "./file-system.js";
-import { type DiskOptions, SimulatedDisk, setCurrentDisk } from "./simulated-disk.js";
+import type { LogEntry } from "../../../server/src/raft/index.ts";
+import { Random } from "../world/random.ts";
+import { type DiskFaults, noFaults } from "./disk-faults.ts";
+import { closeSync, fsyncSync, mkdirSync, openSync, renameSync, writeSync } from "./file-system.ts";
+import { type DiskOptions, SimulatedDisk, setCurrentDisk } from "./simulated-disk.ts";
 
 /** Location of the disk in these tests, and of its files. */
 export const ROOT = "/simulated/n1";

@@ -1,8 +1,8 @@
 import { resolve } from "node:path";
-import type { FileStatus } from "./file-system.js";
-import { writeFileSync } from "./file-system.js";
-import { OpenFile, type OpenFlags } from "./open-file.js";
-import { currentDisk, nextTurn } from "./simulated-disk.js";
+import type { FileStatus } from "./file-system.ts";
+import { writeFileSync } from "./file-system.ts";
+import { OpenFile, type OpenFlags } from "./open-file.ts";
+import { currentDisk, nextTurn } from "./simulated-disk.ts";
 
 // Implements the subset of node:fs/promises that the server uses, on the current process's simulated disk. As
 // in Node, every call takes effect in a later event-loop iteration.

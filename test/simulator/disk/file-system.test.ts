@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { failPower, faults, ROOT, replaceFile, startDisk, syncDirectory } from "./disk.test-support.js";
-import { noFaults, SimulatedCrash } from "./disk-faults.js";
+import { failPower, faults, ROOT, replaceFile, startDisk, syncDirectory } from "./disk.test-support.ts";
+import { noFaults, SimulatedCrash } from "./disk-faults.ts";
 import {
   closeSync,
   existsSync,
@@ -10,8 +10,8 @@ import {
   readFileSync,
   rmSync,
   writeSync,
-} from "./file-system.js";
-import { type SimulatedDisk, setCurrentDisk } from "./simulated-disk.js";
+} from "./file-system.ts";
+import { type SimulatedDisk, setCurrentDisk } from "./simulated-disk.ts";
 
 let disk: SimulatedDisk;
 

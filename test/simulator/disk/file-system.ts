@@ -1,9 +1,9 @@
 import { dirname, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import { DiskFailure } from "./disk-faults.js";
-import { OpenFile, type OpenFlags } from "./open-file.js";
-import { currentDisk, currentDiskIfAny, type SimulatedDisk } from "./simulated-disk.js";
-import { noSuch } from "./volume.js";
+import { DiskFailure } from "./disk-faults.ts";
+import { OpenFile, type OpenFlags } from "./open-file.ts";
+import { currentDisk, currentDiskIfAny, type SimulatedDisk } from "./simulated-disk.ts";
+import { noSuch } from "./volume.ts";
 
 // Implements the subset of node:fs that the server uses, on the current process's simulated disk. Other
 // paths, such as the server's package.json, map read-only to the real file system.

@@ -1,6 +1,6 @@
-import { CorruptData } from "../../../server/src/storage/errors.js";
-import { PlainFile } from "./plain-file.js";
-import { StateDatabase } from "./state-database.js";
+import { CorruptData } from "../../../server/src/storage/errors.ts";
+import { PlainFile } from "./plain-file.ts";
+import { StateDatabase } from "./state-database.ts";
 
 /** What one file lost in a power failure. */
 export interface InodeLoss {

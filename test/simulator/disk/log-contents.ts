@@ -1,5 +1,5 @@
-import type { HardState, LogEntry, LogPosition } from "../../../server/src/raft/index.js";
-import { type Scanned, scanLog } from "../../../server/src/storage/log/log-scan.js";
+import type { HardState, LogEntry, LogPosition } from "../../../server/src/raft/index.ts";
+import { type Scanned, scanLog } from "../../../server/src/storage/log/log-scan.ts";
 
 /** The log, as stored on a disk. */
 export interface LogContents {

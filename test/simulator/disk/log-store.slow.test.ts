@@ -1,16 +1,16 @@
 import { isDeepStrictEqual } from "node:util";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import type { HardState, LogEntry, LogPosition } from "../../../server/src/raft/index.js";
-import { CorruptData } from "../../../server/src/storage/errors.js";
-import { LogStore } from "../../../server/src/storage/log/log-store.js";
-import { Random } from "../world/random.js";
-import { lockDirectory } from "./directory-lock.js";
-import { entry, failPower, faults, LOG, ROOT, startDisk, withoutSync } from "./disk.test-support.js";
-import { noFaults } from "./disk-faults.js";
-import { type SimulatedDisk, setCurrentDisk } from "./simulated-disk.js";
+import type { HardState, LogEntry, LogPosition } from "../../../server/src/raft/index.ts";
+import { CorruptData } from "../../../server/src/storage/errors.ts";
+import { LogStore } from "../../../server/src/storage/log/log-store.ts";
+import { Random } from "../world/random.ts";
+import { lockDirectory } from "./directory-lock.ts";
+import { entry, failPower, faults, LOG, ROOT, startDisk, withoutSync } from "./disk.test-support.ts";
+import { noFaults } from "./disk-faults.ts";
+import { type SimulatedDisk, setCurrentDisk } from "./simulated-disk.ts";
 
-vi.mock("node:fs", () => import("./file-system.js"));
-vi.mock("node:fs/promises", () => import("./file-handles.js"));
+vi.mock("node:fs", () => import("./file-system.ts"));
+vi.mock("node:fs/promises", () => import("./file-handles.ts"));
 
 let disk: SimulatedDisk;
 

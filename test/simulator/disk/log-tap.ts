@@ -1,6 +1,6 @@
-import type { HardState, LogEntry, LogPosition } from "../../../server/src/raft/index.js";
-import { lookAt } from "../../../server/src/storage/log/group.js";
-import { readRecords } from "../../../server/src/storage/log/log-record.js";
+import type { HardState, LogEntry, LogPosition } from "../../../server/src/raft/index.ts";
+import { lookAt } from "../../../server/src/storage/log/group.ts";
+import { readRecords } from "../../../server/src/storage/log/log-record.ts";
 
 /** Callbacks for parts of a log that become durable. */
 export interface LogObserver {

@@ -1,7 +1,7 @@
-import { DiskFailure } from "./disk-faults.js";
-import type { Inode } from "./inode.js";
-import type { SimulatedDisk } from "./simulated-disk.js";
-import { noSuch } from "./volume.js";
+import { DiskFailure } from "./disk-faults.ts";
+import type { Inode } from "./inode.ts";
+import type { SimulatedDisk } from "./simulated-disk.ts";
+import { noSuch } from "./volume.ts";
 
 /** Flags for opening a file, as in node:fs. */
 export type OpenFlags = "r" | "r+" | "w" | "w+" | "wx" | "a" | "a+";

@@ -1,4 +1,4 @@
-import type { Durability } from "./disk-faults.js";
+import type { Durability } from "./disk-faults.ts";
 
 /** Minimum capacity of a growing file, in bytes. */
 const CAPACITY_BYTES_MIN = 4_096;

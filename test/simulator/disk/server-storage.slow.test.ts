@@ -1,17 +1,17 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { beginFlush, madeDurable } from "../../../server/src/node/state/flush.test-support.js";
-import { StateKeeper } from "../../../server/src/node/state/state-keeper.js";
-import { type DataDirectory, openDataDirectory } from "../../../server/src/storage/data-directory.js";
-import { writeDurably } from "../../../server/src/storage/durable-file.js";
-import { testStorageContract } from "../../../server/src/storage/state/storage-contract.test-support.js";
-import { Random } from "../world/random.js";
-import { put, run } from "./commands.test-support.js";
-import { noFaults } from "./disk-faults.js";
-import { closeSync, fsyncSync, openSync, readFileSync, renameSync, writeSync } from "./file-system.js";
-import { SimulatedDisk, setCurrentDisk } from "./simulated-disk.js";
-import { simulatedStorage } from "./simulated-storage.js";
+import { beginFlush, madeDurable } from "../../../server/src/node/state/flush.test-support.ts";
+import { StateKeeper } from "../../../server/src/node/state/state-keeper.ts";
+import { type DataDirectory, openDataDirectory } from "../../../server/src/storage/data-directory.ts";
+import { writeDurably } from "../../../server/src/storage/durable-file.ts";
+import { testStorageContract } from "../../../server/src/storage/state/storage-contract.test-support.ts";
+import { Random } from "../world/random.ts";
+import { put, run } from "./commands.test-support.ts";
+import { noFaults } from "./disk-faults.ts";
+import { closeSync, fsyncSync, openSync, readFileSync, renameSync, writeSync } from "./file-system.ts";
+import { SimulatedDisk, setCurrentDisk } from "./simulated-disk.ts";
+import { simulatedStorage } from "./simulated-storage.ts";
 
-vi.mock("node:fs", () => import("./file-system.js"));
+vi.mock("node:fs", () => import("./file-system.ts"));
 
 const ROOT = "/simulated/n1";
 

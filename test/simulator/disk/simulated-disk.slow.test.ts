@@ -1,16 +1,16 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { CorruptData } from "../../../server/src/storage/errors.js";
-import { LogStore as RealLogStore } from "../../../server/src/storage/log/log-store.js";
-import { newMachine, put, run } from "./commands.test-support.js";
-import { entry, failPower, faults, LOG, ROOT, STATE, startDisk, syncDirectory } from "./disk.test-support.js";
-import { type CrashPoint, noFaults, SimulatedCrash } from "./disk-faults.js";
-import { open } from "./file-handles.js";
-import { existsSync, fsyncSync, openSync, readFileSync, rmSync, writeSync } from "./file-system.js";
-import { type SimulatedDisk, setCurrentDisk } from "./simulated-disk.js";
-import { SimulatedState } from "./simulated-state.js";
+import { CorruptData } from "../../../server/src/storage/errors.ts";
+import { LogStore as RealLogStore } from "../../../server/src/storage/log/log-store.ts";
+import { newMachine, put, run } from "./commands.test-support.ts";
+import { entry, failPower, faults, LOG, ROOT, STATE, startDisk, syncDirectory } from "./disk.test-support.ts";
+import { type CrashPoint, noFaults, SimulatedCrash } from "./disk-faults.ts";
+import { open } from "./file-handles.ts";
+import { existsSync, fsyncSync, openSync, readFileSync, rmSync, writeSync } from "./file-system.ts";
+import { type SimulatedDisk, setCurrentDisk } from "./simulated-disk.ts";
+import { SimulatedState } from "./simulated-state.ts";
 
-vi.mock("node:fs", () => import("./file-system.js"));
-vi.mock("node:fs/promises", () => import("./file-handles.js"));
+vi.mock("node:fs", () => import("./file-system.ts"));
+vi.mock("node:fs/promises", () => import("./file-handles.ts"));
 
 let disk: SimulatedDisk;
 

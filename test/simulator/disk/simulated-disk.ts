@@ -1,5 +1,5 @@
 import { dirname, resolve } from "node:path";
-import type { HardState, LogEntry, LogPosition } from "../../../server/src/raft/index.js";
+import type { HardState, LogEntry, LogPosition } from "../../../server/src/raft/index.ts";
 import {
   type CrashPoint,
   DiskFailure,
@@ -7,12 +7,12 @@ import {
   type Durability,
   FaultSource,
   SimulatedCrash,
-} from "./disk-faults.js";
-import type { Inode } from "./inode.js";
-import { type LogContents, readLog } from "./log-contents.js";
-import { type LogObserver, LogTap } from "./log-tap.js";
-import type { OpenFile } from "./open-file.js";
-import { Volume } from "./volume.js";
+} from "./disk-faults.ts";
+import type { Inode } from "./inode.ts";
+import { type LogContents, readLog } from "./log-contents.ts";
+import { type LogObserver, LogTap } from "./log-tap.ts";
+import type { OpenFile } from "./open-file.ts";
+import { Volume } from "./volume.ts";
 
 /**
  * Kinds of writes:

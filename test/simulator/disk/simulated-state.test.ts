@@ -1,12 +1,12 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { StateMachine } from "../../../server/src/state-machine/index.js";
-import { CorruptData } from "../../../server/src/storage/errors.js";
-import { newMachine, put, run } from "./commands.test-support.js";
-import { failPower, ROOT, STATE, startDisk, syncDirectory, withoutSync } from "./disk.test-support.js";
-import { open } from "./file-handles.js";
-import { existsSync, openSync, readFileSync, renameSync, writeSync } from "./file-system.js";
-import { type SimulatedDisk, setCurrentDisk } from "./simulated-disk.js";
-import { SimulatedState } from "./simulated-state.js";
+import type { StateMachine } from "../../../server/src/state-machine/index.ts";
+import { CorruptData } from "../../../server/src/storage/errors.ts";
+import { newMachine, put, run } from "./commands.test-support.ts";
+import { failPower, ROOT, STATE, startDisk, syncDirectory, withoutSync } from "./disk.test-support.ts";
+import { open } from "./file-handles.ts";
+import { existsSync, openSync, readFileSync, renameSync, writeSync } from "./file-system.ts";
+import { type SimulatedDisk, setCurrentDisk } from "./simulated-disk.ts";
+import { SimulatedState } from "./simulated-state.ts";
 
 let disk: SimulatedDisk;
 

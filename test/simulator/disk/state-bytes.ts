@@ -6,7 +6,7 @@ import type {
   Quota,
   SetMember,
   StateMeta,
-} from "../../../server/src/state-machine/index.js";
+} from "../../../server/src/state-machine/index.ts";
 
 /** The content of all tables of a state. */
 export interface StateContent {

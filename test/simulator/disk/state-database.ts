@@ -6,10 +6,10 @@ import {
   type SetMember,
   type StateDelta,
   type StateMeta,
-} from "../../../server/src/state-machine/index.js";
-import { ChangeTable } from "./change-table.js";
-import { DiskFailure, type Durability } from "./disk-faults.js";
-import { decodeState, encodeState, type StateContent } from "./state-bytes.js";
+} from "../../../server/src/state-machine/index.ts";
+import { ChangeTable } from "./change-table.ts";
+import { DiskFailure, type Durability } from "./disk-faults.ts";
+import { decodeState, encodeState, type StateContent } from "./state-bytes.ts";
 
 interface Tables {
   readonly changes: ChangeTable;

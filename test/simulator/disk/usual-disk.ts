@@ -1,4 +1,4 @@
-import { type DiskFaults, noFaults } from "./disk-faults.js";
+import { type DiskFaults, noFaults } from "./disk-faults.ts";
 
 /** Maximum latencies of a healthy disk, in milliseconds. */
 export interface DiskTimes {

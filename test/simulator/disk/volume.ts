@@ -1,6 +1,6 @@
 import { dirname } from "node:path";
-import { DiskFailure, type Durability } from "./disk-faults.js";
-import { Inode, type InodeLoss } from "./inode.js";
+import { DiskFailure, type Durability } from "./disk-faults.ts";
+import { Inode, type InodeLoss } from "./inode.ts";
 
 /** A change to a directory's entries. A rename is a single operation, since file systems make it atomic. */
 interface NameOperation {

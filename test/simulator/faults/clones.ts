@@ -1,10 +1,10 @@
-import { nodeOf } from "../cluster/leader-contact-check.js";
-import type { SimulatedNode } from "../cluster/simulated-node.js";
-import { SimulatedDisk } from "../disk/simulated-disk.js";
-import { violated } from "../invariants/violation.js";
-import { CLONE_PREFIX } from "../network/names.js";
-import { between } from "./links.js";
-import type { Scene } from "./scene.js";
+import { nodeOf } from "../cluster/leader-contact-check.ts";
+import type { SimulatedNode } from "../cluster/simulated-node.ts";
+import { SimulatedDisk } from "../disk/simulated-disk.ts";
+import { violated } from "../invariants/violation.ts";
+import { CLONE_PREFIX } from "../network/names.ts";
+import { between } from "./links.ts";
+import type { Scene } from "./scene.ts";
 
 /** Milliseconds for which a copy runs. A copy that reaches the cluster must be rejected in that time. */
 const CLONE_MS = 4_000;

@@ -1,5 +1,5 @@
-import { nodeOf } from "../cluster/leader-contact-check.js";
-import { pickSome, type Scene, someLive } from "./scene.js";
+import { nodeOf } from "../cluster/leader-contact-check.ts";
+import { pickSome, type Scene, someLive } from "./scene.ts";
 
 /** Maximum milliseconds until a container is recreated. */
 const DOWN_MAX_MS = 1_500;

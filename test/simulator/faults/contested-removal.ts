@@ -1,9 +1,9 @@
-import { Administration } from "../../../server/src/node/members/administration.js";
-import type { SimulatedNode } from "../cluster/simulated-node.js";
-import { before } from "../method-observer.js";
-import { currentProcess } from "../world/world.js";
-import { between } from "./links.js";
-import { type Scene, touchable } from "./scene.js";
+import { Administration } from "../../../server/src/node/members/administration.ts";
+import type { SimulatedNode } from "../cluster/simulated-node.ts";
+import { before } from "../method-observer.ts";
+import { currentProcess } from "../world/world.ts";
+import { between } from "./links.ts";
+import { type Scene, touchable } from "./scene.ts";
 
 /** Minimum number of voters at which member removals could give both sides of a partition a majority. */
 const VOTERS_MIN = 4;

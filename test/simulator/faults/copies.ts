@@ -1,6 +1,6 @@
-import type { SimulatedNode } from "../cluster/simulated-node.js";
-import { SimulatedDisk } from "../disk/simulated-disk.js";
-import { pickSome, type Scene, touchable } from "./scene.js";
+import type { SimulatedNode } from "../cluster/simulated-node.ts";
+import { SimulatedDisk } from "../disk/simulated-disk.ts";
+import { pickSome, type Scene, touchable } from "./scene.ts";
 
 /** Milliseconds between checks that every node has recorded the restart of the original. */
 const POLL_INTERVAL_MS = 50;

@@ -1,8 +1,8 @@
-import type { SimulatedNode } from "../cluster/simulated-node.js";
-import type { DiskFaults } from "../disk/disk-faults.js";
-import { type DiskTimes, usualDisk } from "../disk/usual-disk.js";
-import type { World } from "../world/world.js";
-import { pickSome, type Scene, touchable } from "./scene.js";
+import type { SimulatedNode } from "../cluster/simulated-node.ts";
+import type { DiskFaults } from "../disk/disk-faults.ts";
+import { type DiskTimes, usualDisk } from "../disk/usual-disk.ts";
+import type { World } from "../world/world.ts";
+import { pickSome, type Scene, touchable } from "./scene.ts";
 
 type ActiveFault = Partial<DiskFaults>;
 

@@ -1,8 +1,8 @@
-import { Raft } from "../../../server/src/raft/raft.js";
-import { intercept } from "../method-observer.js";
-import { currentNetwork } from "../network/ambient.js";
-import { currentProcess } from "../world/world.js";
-import type { Scene } from "./scene.js";
+import { Raft } from "../../../server/src/raft/raft.ts";
+import { intercept } from "../method-observer.ts";
+import { currentNetwork } from "../network/ambient.ts";
+import { currentProcess } from "../world/world.ts";
+import type { Scene } from "./scene.ts";
 
 intercept(Raft.prototype, "step", ({ given, proceed }) => {
   const [, message] = given;

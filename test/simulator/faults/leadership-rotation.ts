@@ -1,4 +1,4 @@
-import type { SimulatedCluster } from "../cluster/cluster.js";
+import type { SimulatedCluster } from "../cluster/cluster.ts";
 
 /** Interval at which an unsuccessful leadership transfer is retried. */
 const RETRY_MS = 1_000;

@@ -1,5 +1,5 @@
-import type { Pair } from "../network/network.js";
-import { type Scene, touchable } from "./scene.js";
+import type { Pair } from "../network/network.ts";
+import { type Scene, touchable } from "./scene.ts";
 
 function serversOf(scene: Scene): string[] {
   return touchable(scene).map(({ name }) => name);

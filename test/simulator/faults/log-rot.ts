@@ -1,10 +1,10 @@
-import { CorruptData } from "../../../server/src/storage/errors.js";
-import { SECTOR_BYTES } from "../../../server/src/storage/log/group-header.js";
-import { type LogContents, readLog } from "../disk/log-contents.js";
-import { PlainFile } from "../disk/plain-file.js";
-import type { Decay, LogFile, SimulatedDisk } from "../disk/simulated-disk.js";
-import type { Random } from "../world/random.js";
-import { pickSome, type Scene } from "./scene.js";
+import { CorruptData } from "../../../server/src/storage/errors.ts";
+import { SECTOR_BYTES } from "../../../server/src/storage/log/group-header.ts";
+import { type LogContents, readLog } from "../disk/log-contents.ts";
+import { PlainFile } from "../disk/plain-file.ts";
+import type { Decay, LogFile, SimulatedDisk } from "../disk/simulated-disk.ts";
+import type { Random } from "../world/random.ts";
+import { pickSome, type Scene } from "./scene.ts";
 
 /** Maximum milliseconds until the node restarts on its damaged log. */
 const DOWN_MAX_MS = 2_000;

@@ -1,5 +1,5 @@
-import { between } from "./links.js";
-import { type Scene, touchable } from "./scene.js";
+import { between } from "./links.ts";
+import { type Scene, touchable } from "./scene.ts";
 
 /** Duration of the minority partition. It exceeds every deadline for serving clients on the majority side. */
 const CUT_OFF_MIN_MS = 24_000;

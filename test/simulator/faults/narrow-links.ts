@@ -1,5 +1,5 @@
-import type { Pair } from "../network/network.js";
-import { type Scene, touchable } from "./scene.js";
+import type { Pair } from "../network/network.ts";
+import { type Scene, touchable } from "./scene.ts";
 
 /** Limits on the size of a write, in bytes: heartbeats are smaller, and a few log entries are larger. */
 const LIMITS = [200, 400];

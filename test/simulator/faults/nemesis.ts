@@ -1,9 +1,9 @@
-import { type FaultKind, faultKinds } from "../run/fault-kinds.js";
-import { cloneCluster, cloneMember, rollBack } from "./clones.js";
-import { loseVolume, reuseAddresses, slowDns, startNamesake } from "./containers.js";
-import { contestedRemoval } from "./contested-removal.js";
-import { copyDirectory } from "./copies.js";
-import { destroy, failDisk, fillDisks, loseDiskEarly, rotState } from "./disks.js";
+import { type FaultKind, faultKinds } from "../run/fault-kinds.ts";
+import { cloneCluster, cloneMember, rollBack } from "./clones.ts";
+import { loseVolume, reuseAddresses, slowDns, startNamesake } from "./containers.ts";
+import { contestedRemoval } from "./contested-removal.ts";
+import { copyDirectory } from "./copies.ts";
+import { destroy, failDisk, fillDisks, loseDiskEarly, rotState } from "./disks.ts";
 import {
   blockOneWay,
   congestion,
@@ -11,12 +11,12 @@ import {
   isolateLeader,
   partitionSome,
   slowLink,
-} from "./links.js";
-import { rotLog } from "./log-rot.js";
-import { cutOffMinority } from "./minority.js";
-import { narrowLinks } from "./narrow-links.js";
-import { forgetConnections, oneConnection, resetConnections } from "./one-connection.js";
-import { outage } from "./outages.js";
+} from "./links.ts";
+import { rotLog } from "./log-rot.ts";
+import { cutOffMinority } from "./minority.ts";
+import { narrowLinks } from "./narrow-links.ts";
+import { forgetConnections, oneConnection, resetConnections } from "./one-connection.ts";
+import { outage } from "./outages.ts";
 import {
   changeClockRate,
   hangOne,
@@ -27,11 +27,11 @@ import {
   pauseSome,
   stopSome,
   upgradeSome,
-} from "./processes.js";
-import type { Scene, Victims } from "./scene.js";
-import { slowReader } from "./slow-readers.js";
+} from "./processes.ts";
+import type { Scene, Victims } from "./scene.ts";
+import { slowReader } from "./slow-readers.ts";
 
-export type { Administration, Victims } from "./scene.js";
+export type { Administration, Victims } from "./scene.ts";
 
 type Inject = (scene: Scene) => boolean;
 

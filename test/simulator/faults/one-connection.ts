@@ -1,5 +1,5 @@
-import type { Lane, Pair } from "../network/network.js";
-import { pickSome, type Scene, touchable } from "./scene.js";
+import type { Lane, Pair } from "../network/network.ts";
+import { pickSome, type Scene, touchable } from "./scene.ts";
 
 /**
  * Picks the two ends of a connection: usually a leader and a follower, where a fault matters most, and

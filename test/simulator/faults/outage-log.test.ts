@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { OutageLog } from "./outage-log.js";
+import { OutageLog } from "./outage-log.ts";
 
 const cut = { kind: "cutClients", nodes: ["n1"], hitsLeader: true, untilMs: 6_000 };
 

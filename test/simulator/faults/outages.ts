@@ -1,12 +1,12 @@
-import type { SimulatedNode } from "../cluster/simulated-node.js";
-import { SINGLE_FAULT_AFTER_MS } from "../invariants/further-faults.js";
-import { lostHandshakeMs } from "../invariants/progress.js";
-import { stormMs } from "../run/outage-theme.js";
-import { lagFor } from "./lag.js";
-import { between } from "./links.js";
-import type { OutageKind } from "./outage-log.js";
-import { pauseFor } from "./processes.js";
-import type { Scene } from "./scene.js";
+import type { SimulatedNode } from "../cluster/simulated-node.ts";
+import { SINGLE_FAULT_AFTER_MS } from "../invariants/further-faults.ts";
+import { lostHandshakeMs } from "../invariants/progress.ts";
+import { stormMs } from "../run/outage-theme.ts";
+import { lagFor } from "./lag.ts";
+import { between } from "./links.ts";
+import type { OutageKind } from "./outage-log.ts";
+import { pauseFor } from "./processes.ts";
+import type { Scene } from "./scene.ts";
 
 /**
  * Durations of an outage, in milliseconds. The first is well above the recovery time, so healing is no help.

@@ -1,7 +1,7 @@
-import { isOlder } from "../cluster/simulated-node.js";
-import type { Process } from "../world/process.js";
-import type { World } from "../world/world.js";
-import { pickSome, type Scene, someLive, touchable } from "./scene.js";
+import { isOlder } from "../cluster/simulated-node.ts";
+import type { Process } from "../world/process.ts";
+import type { World } from "../world/world.ts";
+import { pickSome, type Scene, someLive, touchable } from "./scene.ts";
 
 /**
  * Kills one node after it has handled a few more events, or sometimes all nodes at once, as in a data centre

@@ -1,12 +1,12 @@
-import type { SimulatedCluster } from "../cluster/cluster.js";
-import type { SimulatedNode } from "../cluster/simulated-node.js";
-import type { Network } from "../network/network.js";
-import type { FaultKind } from "../run/fault-kinds.js";
-import type { SimulationOptions } from "../run/options.js";
-import type { Process } from "../world/process.js";
-import type { Random } from "../world/random.js";
-import type { World } from "../world/world.js";
-import type { OutageLog } from "./outage-log.js";
+import type { SimulatedCluster } from "../cluster/cluster.ts";
+import type { SimulatedNode } from "../cluster/simulated-node.ts";
+import type { Network } from "../network/network.ts";
+import type { FaultKind } from "../run/fault-kinds.ts";
+import type { SimulationOptions } from "../run/options.ts";
+import type { Process } from "../world/process.ts";
+import type { Random } from "../world/random.ts";
+import type { World } from "../world/world.ts";
+import type { OutageLog } from "./outage-log.ts";
 
 /** The targets of fault injection. */
 export interface Victims {

@@ -1,4 +1,4 @@
-import { pickSome, type Scene } from "./scene.js";
+import { pickSome, type Scene } from "./scene.ts";
 
 /** Temporarily slows a client's reads so that its watches fall behind. */
 export function slowReader({ clients, network, options, random, later }: Scene): boolean {

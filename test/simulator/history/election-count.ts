@@ -1,4 +1,4 @@
-import type { NodeView, Observer } from "../observation.js";
+import type { NodeView, Observer } from "../observation.ts";
 
 const nothing = (): void => undefined;
 

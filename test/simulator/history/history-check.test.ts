@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { HistoryCheck } from "./history-check.js";
+import { HistoryCheck } from "./history-check.ts";
 
 const old = { name: "c1", era: 1, history: "aa" };
 

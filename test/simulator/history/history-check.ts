@@ -1,4 +1,4 @@
-import { violated } from "../invariants/violation.js";
+import { violated } from "../invariants/violation.ts";
 
 /** The properties of a client that these checks use. */
 export interface BoundClient {

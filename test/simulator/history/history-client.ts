@@ -1,14 +1,7 @@
-import {
-  type Cache,
-  connect,
-  LeaseNotFound,
-  type MutationId,
-  type Quorate,
-  QuorateError,
-} from "@quorate/sdk";
-import type { Random } from "../world/random.js";
-import { currentWorld } from "../world/world.js";
-import type { BoundClient, HistoryCheck } from "./history-check.js";
+import { type Cache, connect, LeaseNotFound, type MutationId, type Quorate, QuorateError } from "#sdk";
+import type { Random } from "../world/random.ts";
+import { currentWorld } from "../world/world.ts";
+import type { BoundClient, HistoryCheck } from "./history-check.ts";
 
 /** A position saved by an earlier client, from which to resume if the history is the same. */
 export interface Bookmark {

@@ -1,20 +1,20 @@
 import { performance as machineClock } from "node:perf_hooks";
-import { connect } from "@quorate/sdk";
-import { SimulatedCluster } from "../cluster/cluster.js";
-import { clientAddress, peerAddress } from "../cluster/simulated-node.js";
-import { InvariantViolated } from "../invariants/index.js";
-import { violated } from "../invariants/violation.js";
-import { setCurrentNetwork } from "../network/ambient.js";
-import { Network } from "../network/network.js";
-import type { SimulationOptions } from "../run/options.js";
-import type { SeedResult } from "../run/result.js";
-import { Footprint } from "../world/footprint.js";
-import { Process } from "../world/process.js";
-import { Random } from "../world/random.js";
-import { setCurrentWorld, World } from "../world/world.js";
-import { ElectionCount } from "./election-count.js";
-import { HistoryCheck } from "./history-check.js";
-import { type Bookmark, HistoryClient, sleep } from "./history-client.js";
+import { connect } from "#sdk";
+import { SimulatedCluster } from "../cluster/cluster.ts";
+import { clientAddress, peerAddress } from "../cluster/simulated-node.ts";
+import { InvariantViolated } from "../invariants/index.ts";
+import { violated } from "../invariants/violation.ts";
+import { setCurrentNetwork } from "../network/ambient.ts";
+import { Network } from "../network/network.ts";
+import type { SimulationOptions } from "../run/options.ts";
+import type { SeedResult } from "../run/result.ts";
+import { Footprint } from "../world/footprint.ts";
+import { Process } from "../world/process.ts";
+import { Random } from "../world/random.ts";
+import { setCurrentWorld, World } from "../world/world.ts";
+import { ElectionCount } from "./election-count.ts";
+import { HistoryCheck } from "./history-check.ts";
+import { type Bookmark, HistoryClient, sleep } from "./history-client.ts";
 
 /** Milliseconds for which a cluster runs, with faults, before it loses all its data. */
 const ERA_MS = 8_000;

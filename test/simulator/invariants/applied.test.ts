@@ -4,8 +4,8 @@ import {
   type Change,
   type Result,
   sequentialKey,
-} from "../../../server/src/state-machine/index.js";
-import { command, del, HandMadeRun, onSession, put, violationOf } from "./hand-made-run.test-support.js";
+} from "../../../server/src/state-machine/index.ts";
+import { command, del, HandMadeRun, onSession, put, violationOf } from "./hand-made-run.test-support.ts";
 
 /** Replaces the first result of an outcome. */
 const withResult =

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { CalmCheck, calmLatencyMs } from "./calm.js";
-import { HandMadeNode, violationOf } from "./hand-made-run.test-support.js";
+import { CalmCheck, calmLatencyMs } from "./calm.ts";
+import { HandMadeNode, violationOf } from "./hand-made-run.test-support.ts";
 
 const conditions = { latencyMs: 1, jitterMs: 1, turnDelayMs: 0, syncMs: 2, appendsAtOnce: 8 };
 const atMostMs = calmLatencyMs(conditions);

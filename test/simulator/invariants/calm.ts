@@ -1,5 +1,5 @@
-import type { ClientEvent, NodeView } from "../observation.js";
-import { violated } from "./violation.js";
+import type { ClientEvent, NodeView } from "../observation.ts";
+import { violated } from "./violation.ts";
 
 /**
  * Maximum number of sequential network hops for one operation, including a redirect of its client to the

@@ -1,7 +1,7 @@
-import type { LogPosition } from "../../../server/src/raft/index.js";
-import { type Change, timeOfChange } from "../../../server/src/state-machine/index.js";
-import type { Append } from "../observation.js";
-import { violated } from "./violation.js";
+import type { LogPosition } from "../../../server/src/raft/index.ts";
+import { type Change, timeOfChange } from "../../../server/src/state-machine/index.ts";
+import type { Append } from "../observation.ts";
+import { violated } from "./violation.ts";
 
 /** The feature level at which changes have times, and puts may have a TTL. */
 export const TIMED_LEVEL = 16;

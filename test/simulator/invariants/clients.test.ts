@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { ClientPromises } from "./clients.js";
-import { violationOf } from "./hand-made-run.test-support.js";
-import { progressBounds } from "./progress.js";
+import { ClientPromises } from "./clients.ts";
+import { violationOf } from "./hand-made-run.test-support.ts";
+import { progressBounds } from "./progress.ts";
 
 const bounds = progressBounds({ electionTimeoutMs: 1_000, clockDriftMax: 0, latencyMs: 1, jitterMs: 1 });
 const ofProbe = { client: "c1.probes", probe: 1, trueMs: 0 };

@@ -1,9 +1,9 @@
-import { hasSharedAddress } from "../network/paths.js";
-import type { ClientEvent } from "../observation.js";
-import { type Activity, additionOf, type ProbePlan } from "../workload/probe-plan.js";
-import { checkDials } from "./dials.js";
-import { type ClientStatus, hostOf, type ProgressBounds, servableSinceMs } from "./progress.js";
-import { violated } from "./violation.js";
+import { hasSharedAddress } from "../network/paths.ts";
+import type { ClientEvent } from "../observation.ts";
+import { type Activity, additionOf, type ProbePlan } from "../workload/probe-plan.ts";
+import { checkDials } from "./dials.ts";
+import { type ClientStatus, hostOf, type ProgressBounds, servableSinceMs } from "./progress.ts";
+import { violated } from "./violation.ts";
 
 /** The share of its TTL within which a lease is renewed once its client can be served. */
 const RENEWAL_SHARE = 0.6;

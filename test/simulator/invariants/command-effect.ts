@@ -1,6 +1,6 @@
-import type { Applied, Change, Command, Result } from "../../../server/src/state-machine/index.js";
-import { revisionOf } from "./same.js";
-import { violated } from "./violation.js";
+import type { Applied, Change, Command, Result } from "../../../server/src/state-machine/index.ts";
+import { revisionOf } from "./same.ts";
+import { violated } from "./violation.ts";
 
 /** The effect of one command in an entry. */
 export interface CommandEffect {

@@ -1,5 +1,5 @@
-import type { NodeView } from "../observation.js";
-import { violated } from "./violation.js";
+import type { NodeView } from "../observation.ts";
+import { violated } from "./violation.ts";
 
 /** The highest log position committed during one term. */
 export interface CommittedIn {

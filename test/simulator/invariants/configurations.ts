@@ -1,6 +1,6 @@
-import { decodeConfiguration, type LogEntry } from "../../../server/src/raft/index.js";
-import type { NodeView } from "../observation.js";
-import { violated } from "./violation.js";
+import { decodeConfiguration, type LogEntry } from "../../../server/src/raft/index.ts";
+import type { NodeView } from "../observation.ts";
+import { violated } from "./violation.ts";
 
 interface Applied {
   readonly index: number;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { encodeConfiguration } from "../../../server/src/raft/index.js";
-import { command, type HandMadeNode, HandMadeRun, put, violationOf } from "./hand-made-run.test-support.js";
+import { encodeConfiguration } from "../../../server/src/raft/index.ts";
+import { command, type HandMadeNode, HandMadeRun, put, violationOf } from "./hand-made-run.test-support.ts";
 
 /** Creates a run in which node 1 leads term 1 and entries 1 and 2 are committed on all nodes. */
 function committedRun(): HandMadeRun {

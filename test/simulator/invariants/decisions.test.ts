@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { Knowledge } from "../cluster/knowledge.js";
-import { Decisions } from "./decisions.js";
-import { violationOf } from "./hand-made-run.test-support.js";
+import { Knowledge } from "../cluster/knowledge.ts";
+import { Decisions } from "./decisions.ts";
+import { violationOf } from "./hand-made-run.test-support.ts";
 
 /** Returns the invariant that a decision violates, if any. */
 function judged(decide: (decisions: Decisions) => void): string | undefined {

@@ -1,6 +1,6 @@
-import { nodeBounds } from "../../../server/src/node/bounds.js";
-import type { Knowledge } from "../cluster/knowledge.js";
-import { violated } from "./violation.js";
+import { nodeBounds } from "../../../server/src/node/bounds.ts";
+import type { Knowledge } from "../cluster/knowledge.ts";
+import { violated } from "./violation.ts";
 
 /** The timeouts that constrain decisions, in milliseconds on the deciding node's clock. */
 export interface DecisionBounds {

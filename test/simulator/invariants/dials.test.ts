@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { checkDials } from "./dials.js";
-import { violationOf } from "./hand-made-run.test-support.js";
+import { checkDials } from "./dials.ts";
+import { violationOf } from "./hand-made-run.test-support.ts";
 
 const CLOSED_MS = 100_000;
 const judged = (...dials) => violationOf(() => checkDials({ dials, trueMs: CLOSED_MS }));

@@ -1,7 +1,7 @@
-import { hasSharedAddress, NAME_OF_ALL_NODES, SHARED_ADDRESSES } from "../network/paths.js";
-import type { ClientEvent } from "../observation.js";
-import { HANDSHAKE_MS } from "./progress.js";
-import { violated } from "./violation.js";
+import { hasSharedAddress, NAME_OF_ALL_NODES, SHARED_ADDRESSES } from "../network/paths.ts";
+import type { ClientEvent } from "../observation.ts";
+import { HANDSHAKE_MS } from "./progress.ts";
+import { violated } from "./violation.ts";
 
 /** What sdk/src/connection/README.md allows in one outage. These do not come from the code under test. */
 const DIALS = { countMax: 8 + 2 * 20, windowMs: 2_000 };

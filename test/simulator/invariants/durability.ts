@@ -1,8 +1,8 @@
-import type { LogPosition } from "../../../server/src/raft/index.js";
-import type { Membership, NodeView } from "../observation.js";
-import type { CommittedLog } from "./committed-log.js";
-import type { DurableDisk } from "./durable-disk.js";
-import { violated } from "./violation.js";
+import type { LogPosition } from "../../../server/src/raft/index.ts";
+import type { Membership, NodeView } from "../observation.ts";
+import type { CommittedLog } from "./committed-log.ts";
+import type { DurableDisk } from "./durable-disk.ts";
+import { violated } from "./violation.ts";
 
 /**
  * Checks durability (DUR) on disk: every committed entry is durable on a quorum, and no disk loses a

@@ -1,4 +1,4 @@
-import type { HardState, LogEntry, LogPosition } from "../../../server/src/raft/index.js";
+import type { HardState, LogEntry, LogPosition } from "../../../server/src/raft/index.ts";
 
 /** The durable content of one node's disk, tracked independently of the node's process. */
 export class DurableDisk {

@@ -1,5 +1,5 @@
-import type { NodeView } from "../observation.js";
-import { violated } from "./violation.js";
+import type { NodeView } from "../observation.ts";
+import { violated } from "./violation.ts";
 
 /** A record of a node becoming leader. */
 export interface Leadership {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { command, HandMadeRun, violationOf } from "./hand-made-run.test-support.js";
+import { command, HandMadeRun, violationOf } from "./hand-made-run.test-support.ts";
 
 /** Heals the run now, and ends it `ms` later. */
 function endAfter(run: HandMadeRun, ms: number): () => unknown {

@@ -1,5 +1,5 @@
-import { valueToBytes } from "../../../server/src/codec/bytes.js";
-import type { Entry } from "../../../server/src/state-machine/index.js";
+import { valueToBytes } from "../../../server/src/codec/bytes.ts";
+import type { Entry } from "../../../server/src/state-machine/index.ts";
 
 const decoder = new TextDecoder();
 

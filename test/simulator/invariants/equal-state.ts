@@ -1,7 +1,7 @@
-import type { Applied, StateMachine } from "../../../server/src/state-machine/index.js";
-import type { ReferenceHistory } from "./reference-history.js";
-import { sameChange, sameEntry, sameResult } from "./same.js";
-import { violated } from "./violation.js";
+import type { Applied, StateMachine } from "../../../server/src/state-machine/index.ts";
+import type { ReferenceHistory } from "./reference-history.ts";
+import { sameChange, sameEntry, sameResult } from "./same.ts";
+import { violated } from "./violation.ts";
 
 /**
  * HASH: all nodes have the same state at the same applied index, and each entry has the same results and

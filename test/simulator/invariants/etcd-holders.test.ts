@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { type Entry, sequentialKey } from "../../../server/src/state-machine/index.js";
-import { EtcdHolders } from "./etcd-holders.js";
-import { OwnershipQueues } from "./ownership-queue.js";
-import { ReferenceHistory } from "./reference-history.js";
+import { type Entry, sequentialKey } from "../../../server/src/state-machine/index.ts";
+import { EtcdHolders } from "./etcd-holders.ts";
+import { OwnershipQueues } from "./ownership-queue.ts";
+import { ReferenceHistory } from "./reference-history.ts";
 
 const path = "/l";
 const LEASE = 0xa;

@@ -1,9 +1,9 @@
-import type { Entry } from "../../../server/src/state-machine/index.js";
-import type { ClientEvent } from "../observation.js";
-import type { LeaseTimes } from "./lease-times.js";
-import type { OwnershipQueues } from "./ownership-queue.js";
-import type { ReferenceHistory } from "./reference-history.js";
-import { violated } from "./violation.js";
+import type { Entry } from "../../../server/src/state-machine/index.ts";
+import type { ClientEvent } from "../observation.ts";
+import type { LeaseTimes } from "./lease-times.ts";
+import type { OwnershipQueues } from "./ownership-queue.ts";
+import type { ReferenceHistory } from "./reference-history.ts";
+import { violated } from "./violation.ts";
 
 type EtcdEvent = Extract<ClientEvent, { kind: `etcd${string}` }>;
 type Granted = Extract<EtcdEvent, { kind: "etcdGranted" }>;

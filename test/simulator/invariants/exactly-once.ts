@@ -1,7 +1,7 @@
-import type { Result } from "../../../server/src/state-machine/index.js";
-import type { CommandEffect } from "./command-effect.js";
-import { sameResult } from "./same.js";
-import { violated } from "./violation.js";
+import type { Result } from "../../../server/src/state-machine/index.ts";
+import type { CommandEffect } from "./command-effect.ts";
+import { sameResult } from "./same.ts";
+import { violated } from "./violation.ts";
 
 /**
  * The exactly-once (EO) invariant: a session's mutation takes effect once, and retries return the first

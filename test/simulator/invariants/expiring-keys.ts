@@ -1,10 +1,10 @@
-import type { CommandBody, Entry, Put, TxnOperation } from "../../../server/src/state-machine/index.js";
-import { compareValues } from "../../../server/src/state-machine/keys/value.js";
-import type { ClientEvent } from "../observation.js";
-import { TIMED_LEVEL } from "./change-times.js";
-import type { CommandEffect } from "./command-effect.js";
-import { earliestEndMs, type LeaseBounds, latestEndMs } from "./lease-ends.js";
-import { violated } from "./violation.js";
+import type { CommandBody, Entry, Put, TxnOperation } from "../../../server/src/state-machine/index.ts";
+import { compareValues } from "../../../server/src/state-machine/keys/value.ts";
+import type { ClientEvent } from "../observation.ts";
+import { TIMED_LEVEL } from "./change-times.ts";
+import type { CommandEffect } from "./command-effect.ts";
+import { earliestEndMs, type LeaseBounds, latestEndMs } from "./lease-ends.ts";
+import { violated } from "./violation.ts";
 
 /** The end of each value that a workload puts with a TTL. It shows a TTL that was lost on the way to the log. */
 export const EXPIRING_SUFFIX = " expires";

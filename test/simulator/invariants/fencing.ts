@@ -1,6 +1,6 @@
-import type { CommandEffect } from "./command-effect.js";
-import type { OwnershipQueues } from "./ownership-queue.js";
-import { violated } from "./violation.js";
+import type { CommandEffect } from "./command-effect.ts";
+import type { OwnershipQueues } from "./ownership-queue.ts";
+import { violated } from "./violation.ts";
 
 /**
  * FENCE: a fenced mutation is applied if its token belongs to the lock's owner at that log position.

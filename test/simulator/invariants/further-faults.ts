@@ -1,4 +1,4 @@
-import { type ClientStatus, lostHandshakeMs, servableSinceMs } from "./progress.js";
+import { type ClientStatus, lostHandshakeMs, servableSinceMs } from "./progress.ts";
 
 /**
  * The promise in docs/guarantees.md: a client is served within 3 s, even behind one address, and its waits are

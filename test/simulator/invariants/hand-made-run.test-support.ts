@@ -1,6 +1,6 @@
 import { expect } from "vitest";
-import { valueToBytes } from "../../../server/src/codec/bytes.js";
-import type { HardState, LogEntry, Role } from "../../../server/src/raft/index.js";
+import { valueToBytes } from "../../../server/src/codec/bytes.ts";
+import type { HardState, LogEntry, Role } from "../../../server/src/raft/index.ts";
 import {
   type Applied,
   type Command,
@@ -8,9 +8,9 @@ import {
   type Fence,
   type Put,
   StateMachine,
-} from "../../../server/src/state-machine/index.js";
-import type { Call, ClientEvent, EntrySeen, Membership, NodeView } from "../observation.js";
-import { createObserver, type InvariantName, InvariantViolated } from "./index.js";
+} from "../../../server/src/state-machine/index.ts";
+import type { Call, ClientEvent, EntrySeen, Membership, NodeView } from "../observation.ts";
+import { createObserver, type InvariantName, InvariantViolated } from "./index.ts";
 
 const encoder = new TextEncoder();
 

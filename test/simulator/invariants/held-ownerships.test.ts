@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { electionPath } from "../workload/elections.js";
-import { command, HandMadeRun, violationOf } from "./hand-made-run.test-support.js";
+import { electionPath } from "../workload/elections.ts";
+import { command, HandMadeRun, violationOf } from "./hand-made-run.test-support.ts";
 
 const path = "/m/orders/messages/ready-9/0000000000000007/claim";
 

@@ -1,11 +1,11 @@
-import { sequentialKey } from "../../../server/src/state-machine/index.js";
-import type { ClientEvent } from "../observation.js";
-import { electionPath } from "../workload/elections.js";
-import { jobPath } from "../workload/jobs.js";
-import { lockPaths } from "../workload/locks.js";
-import type { LeaseTimes } from "./lease-times.js";
-import type { ReferenceHistory } from "./reference-history.js";
-import { violated } from "./violation.js";
+import { sequentialKey } from "../../../server/src/state-machine/index.ts";
+import type { ClientEvent } from "../observation.ts";
+import { electionPath } from "../workload/elections.ts";
+import { jobPath } from "../workload/jobs.ts";
+import { lockPaths } from "../workload/locks.ts";
+import type { LeaseTimes } from "./lease-times.ts";
+import type { ReferenceHistory } from "./reference-history.ts";
+import { violated } from "./violation.ts";
 
 type StillOwned = Extract<ClientEvent, { kind: "stillOwned" }>;
 

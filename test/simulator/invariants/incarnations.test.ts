@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { violationOf } from "./hand-made-run.test-support.js";
-import { Incarnations } from "./incarnations.js";
+import { violationOf } from "./hand-made-run.test-support.ts";
+import { Incarnations } from "./incarnations.ts";
 
 it("accepts messages only from a member's last known process or a later restart on the same data", () => {
   const lives = new Incarnations();

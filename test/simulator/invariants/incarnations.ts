@@ -1,5 +1,5 @@
-import { parseLineage, type StartLineage } from "../../../server/src/transport/start-lineage.js";
-import { violated } from "./violation.js";
+import { parseLineage, type StartLineage } from "../../../server/src/transport/start-lineage.ts";
+import { violated } from "./violation.ts";
 
 /**
  * The ID invariant. An incarnation is one start of a member's process, and its descendants are later starts

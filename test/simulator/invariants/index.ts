@@ -1,7 +1,7 @@
-import { type ObserverOptions, RunObserver } from "./run-observer.js";
+import { type ObserverOptions, RunObserver } from "./run-observer.ts";
 
-export type { ObserverOptions, RunEnd, RunObserver, RunSummary } from "./run-observer.js";
-export { type InvariantName, InvariantViolated } from "./violation.js";
+export type { ObserverOptions, RunEnd, RunObserver, RunSummary } from "./run-observer.ts";
+export { type InvariantName, InvariantViolated } from "./violation.ts";
 
 /**
  * The observer of one run.

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { jobPath } from "../workload/jobs.js";
-import { HandMadeRun, onSession, put, violationOf } from "./hand-made-run.test-support.js";
+import { jobPath } from "../workload/jobs.ts";
+import { HandMadeRun, onSession, put, violationOf } from "./hand-made-run.test-support.ts";
 
 const [first, second] = [1_000, 2_000];
 

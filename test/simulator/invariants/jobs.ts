@@ -1,10 +1,10 @@
-import { jobRecordPath, parseJobRecord } from "@quorate/common/recipes/job-record";
-import type { Change, Command } from "../../../server/src/state-machine/index.js";
-import type { ClientEvent } from "../observation.js";
-import { jobPath } from "../workload/jobs.js";
-import { textOf } from "./entry-text.js";
-import type { OwnershipQueues } from "./ownership-queue.js";
-import { violated } from "./violation.js";
+import { jobRecordPath, parseJobRecord } from "#common/recipes/job-record";
+import type { Change, Command } from "../../../server/src/state-machine/index.ts";
+import type { ClientEvent } from "../observation.ts";
+import { jobPath } from "../workload/jobs.ts";
+import { textOf } from "./entry-text.ts";
+import type { OwnershipQueues } from "./ownership-queue.ts";
+import { violated } from "./violation.ts";
 
 type Begun = Extract<ClientEvent, { kind: "jobBegun" }>;
 

@@ -1,6 +1,6 @@
-import type { NodeView } from "../observation.js";
-import type { CommittedLog } from "./committed-log.js";
-import { violated } from "./violation.js";
+import type { NodeView } from "../observation.ts";
+import type { CommittedLog } from "./committed-log.ts";
+import { violated } from "./violation.ts";
 
 /**
  * Leader completeness (LC): an entry committed in one term is in the log of every leader of a later term.

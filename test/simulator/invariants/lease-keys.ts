@@ -1,5 +1,5 @@
-import type { Change } from "../../../server/src/state-machine/index.js";
-import { violated } from "./violation.js";
+import type { Change } from "../../../server/src/state-machine/index.ts";
+import { violated } from "./violation.ts";
 
 /** LEASE: no key outlives its lease. Checked after each command that changed keys or ended leases. */
 export class LeaseKeys {

@@ -1,4 +1,4 @@
-import type { ClientEvent } from "../observation.js";
+import type { ClientEvent } from "../observation.ts";
 
 type LeaseEvent = Extract<ClientEvent, { lease: number }>;
 

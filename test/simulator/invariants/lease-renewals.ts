@@ -1,4 +1,4 @@
-import type { Checkpoint } from "../../../server/src/state-machine/index.js";
+import type { Checkpoint } from "../../../server/src/state-machine/index.ts";
 
 /**
  * Tracks lease renewals that are written to the log, as happens once a lease's remaining TTL has been

@@ -1,12 +1,12 @@
-import type { LogEntry } from "../../../server/src/raft/index.js";
-import type { Checkpoint } from "../../../server/src/state-machine/index.js";
-import type { ClientEvent } from "../observation.js";
-import type { CommandEffect } from "./command-effect.js";
-import type { ElectionSafety } from "./election-safety.js";
-import { earliestEndMs, type LeaseBounds, latestEndMs } from "./lease-ends.js";
-import { LeaseOwners } from "./lease-owners.js";
-import { LogRenewals } from "./lease-renewals.js";
-import { violated } from "./violation.js";
+import type { LogEntry } from "../../../server/src/raft/index.ts";
+import type { Checkpoint } from "../../../server/src/state-machine/index.ts";
+import type { ClientEvent } from "../observation.ts";
+import type { CommandEffect } from "./command-effect.ts";
+import type { ElectionSafety } from "./election-safety.ts";
+import { earliestEndMs, type LeaseBounds, latestEndMs } from "./lease-ends.ts";
+import { LeaseOwners } from "./lease-owners.ts";
+import { LogRenewals } from "./lease-renewals.ts";
+import { violated } from "./violation.ts";
 
 /**
  * Minimum number of election timeouts for which a proposed renewal entry prevents its lease from expiring.

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { sequentialKey } from "../../../server/src/state-machine/index.js";
-import { HandMadeRun, violationOf } from "./hand-made-run.test-support.js";
-import { contenderValue } from "./queue-entries.js";
+import { sequentialKey } from "../../../server/src/state-machine/index.ts";
+import { HandMadeRun, violationOf } from "./hand-made-run.test-support.ts";
+import { contenderValue } from "./queue-entries.ts";
 
 /** Milliseconds just past the checker's grace period. */
 const LATER_MS = 6_001;

@@ -1,7 +1,7 @@
-import type { ClientEvent } from "../observation.js";
-import type { OwnershipQueues } from "./ownership-queue.js";
-import type { QueueEntries } from "./queue-entries.js";
-import { violated } from "./violation.js";
+import type { ClientEvent } from "../observation.ts";
+import type { OwnershipQueues } from "./ownership-queue.ts";
+import type { QueueEntries } from "./queue-entries.ts";
+import { violated } from "./violation.ts";
 
 type LockEvent = Extract<ClientEvent, { attempt: number }>;
 

@@ -1,6 +1,6 @@
-import type { LogEntry } from "../../../server/src/raft/index.js";
-import type { DurableDisk } from "./durable-disk.js";
-import { violated } from "./violation.js";
+import type { LogEntry } from "../../../server/src/raft/index.ts";
+import type { DurableDisk } from "./durable-disk.ts";
+import { violated } from "./violation.ts";
 
 interface Known {
   readonly entry: LogEntry;

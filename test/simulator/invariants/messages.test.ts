@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { HandMadeRun, violationOf } from "./hand-made-run.test-support.js";
+import { HandMadeRun, violationOf } from "./hand-made-run.test-support.ts";
 
 const lane = "/m/orders/messages/ready-9";
 const nameOf = (token: number): string => `${lane}/${String(token).padStart(16, "0")}`;

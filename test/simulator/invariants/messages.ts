@@ -1,8 +1,8 @@
-import type { Change } from "../../../server/src/state-machine/index.js";
-import type { ClientEvent } from "../observation.js";
-import { queuePath } from "../workload/messages.js";
-import { textOf } from "./entry-text.js";
-import { violated } from "./violation.js";
+import type { Change } from "../../../server/src/state-machine/index.ts";
+import type { ClientEvent } from "../observation.ts";
+import { queuePath } from "../workload/messages.ts";
+import { textOf } from "./entry-text.ts";
+import { violated } from "./violation.ts";
 
 type MessageEvent = Extract<
   ClientEvent,

@@ -1,8 +1,8 @@
-import type { HardState } from "../../../server/src/raft/index.js";
-import type { NodeView } from "../observation.js";
-import type { DurableDisk } from "./durable-disk.js";
-import type { NodeTrack } from "./node-track.js";
-import { violated } from "./violation.js";
+import type { HardState } from "../../../server/src/raft/index.ts";
+import type { NodeView } from "../observation.ts";
+import type { DurableDisk } from "./durable-disk.ts";
+import type { NodeTrack } from "./node-track.ts";
+import { violated } from "./violation.ts";
 
 // MONO: between restarts, a node's term, commit index and applied index never decrease, and its vote in a
 // term never changes. The term and vote on disk obey the same rules across restarts. No node stays in an

@@ -1,6 +1,6 @@
-import type { ClientEvent } from "../observation.js";
-import type { OwnershipQueues } from "./ownership-queue.js";
-import { violated } from "./violation.js";
+import type { ClientEvent } from "../observation.ts";
+import type { OwnershipQueues } from "./ownership-queue.ts";
+import { violated } from "./violation.ts";
 
 type LockEvent = Extract<ClientEvent, { attempt: number }>;
 type Granted = Extract<LockEvent, { kind: "lockGranted" }>;

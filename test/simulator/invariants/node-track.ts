@@ -1,6 +1,6 @@
-import type { Role } from "../../../server/src/raft/index.js";
-import type { StateMachine } from "../../../server/src/state-machine/index.js";
-import type { Membership, NodeView } from "../observation.js";
+import type { Role } from "../../../server/src/raft/index.ts";
+import type { StateMachine } from "../../../server/src/state-machine/index.ts";
+import type { Membership, NodeView } from "../observation.ts";
 
 /** The last observed state of a node's current process. */
 export class NodeTrack {

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { type Change, sequentialKey } from "../../../server/src/state-machine/index.js";
-import { violationOf } from "./hand-made-run.test-support.js";
-import { OwnershipQueues } from "./ownership-queue.js";
+import { type Change, sequentialKey } from "../../../server/src/state-machine/index.ts";
+import { violationOf } from "./hand-made-run.test-support.ts";
+import { OwnershipQueues } from "./ownership-queue.ts";
 
 function created(revision: number): Change {
   const key = sequentialKey("/lock", revision);

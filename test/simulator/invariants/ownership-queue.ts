@@ -3,8 +3,8 @@ import {
   type Entry,
   isSequential,
   type OwnerRule,
-} from "../../../server/src/state-machine/index.js";
-import { violated } from "./violation.js";
+} from "../../../server/src/state-machine/index.ts";
+import { violated } from "./violation.ts";
 
 /** A period of ownership in the log, from the change that began it to the one that ended it. */
 export interface Owner {

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { PARTITION_COUNT } from "../workload/partitions.js";
-import { HandMadeRun, violationOf } from "./hand-made-run.test-support.js";
+import { PARTITION_COUNT } from "../workload/partitions.ts";
+import { HandMadeRun, violationOf } from "./hand-made-run.test-support.ts";
 
 const path = "/p/orders/partitions/0";
 const queued = { sequential: true };

@@ -1,8 +1,8 @@
-import { type Change, type Entry, isSequential } from "../../../server/src/state-machine/index.js";
-import type { ClientEvent } from "../observation.js";
-import { groupPath, PARTITION_COUNT } from "../workload/partitions.js";
-import { textOf } from "./entry-text.js";
-import { violated } from "./violation.js";
+import { type Change, type Entry, isSequential } from "../../../server/src/state-machine/index.ts";
+import type { ClientEvent } from "../observation.ts";
+import { groupPath, PARTITION_COUNT } from "../workload/partitions.ts";
+import { textOf } from "./entry-text.ts";
+import { violated } from "./violation.ts";
 
 type PartitionEvent = Extract<
   ClientEvent,

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { violationOf } from "./hand-made-run.test-support.js";
-import { Progress, progressBounds } from "./progress.js";
+import { violationOf } from "./hand-made-run.test-support.ts";
+import { Progress, progressBounds } from "./progress.ts";
 
 const clocks = { electionTimeoutMs: 500, clockDriftMax: 0, latencyMs: 1, jitterMs: 1 };
 const bounds = progressBounds(clocks);

@@ -1,5 +1,5 @@
-import type { ClientEvent, WaitTerms } from "../observation.js";
-import { violated } from "./violation.js";
+import type { ClientEvent, WaitTerms } from "../observation.ts";
+import { violated } from "./violation.ts";
 
 /** The errors that mean an operation was not served. Every other response counts as progress. */
 const unserved: ReadonlySet<string> = new Set([

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import type { NodePromise } from "../observation.js";
-import { HandMadeRun, violationOf } from "./hand-made-run.test-support.js";
+import type { NodePromise } from "../observation.ts";
+import { HandMadeRun, violationOf } from "./hand-made-run.test-support.ts";
 
 /** Creates a run in which node 1 led term 1 and entries 1 and 2 are on all disks. */
 function ledRun(): HandMadeRun {

@@ -1,6 +1,6 @@
-import type { NodePromise } from "../observation.js";
-import type { DurableDisk } from "./durable-disk.js";
-import { violated } from "./violation.js";
+import type { NodePromise } from "../observation.ts";
+import type { DurableDisk } from "./durable-disk.ts";
+import { violated } from "./violation.ts";
 
 /**
  * ES and DUR, checked at the sender: a node may send a vote or an acknowledgement only once it is durable.

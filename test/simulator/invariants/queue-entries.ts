@@ -1,5 +1,5 @@
-import { type Change, type Entry, isSequential } from "../../../server/src/state-machine/index.js";
-import { textOf } from "./entry-text.js";
+import { type Change, type Entry, isSequential } from "../../../server/src/state-machine/index.ts";
+import { textOf } from "./entry-text.ts";
 
 /**
  * Whether a key in a lock queue was created manually. A real queue entry is named after its create revision.

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { HandMadeRun, violationOf } from "./hand-made-run.test-support.js";
+import { HandMadeRun, violationOf } from "./hand-made-run.test-support.ts";
 
 /** Creates a run with two committed entries. Node 3 has not applied the second. */
 function run(): HandMadeRun {

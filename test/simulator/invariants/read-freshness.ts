@@ -1,6 +1,6 @@
-import type { NodeView } from "../observation.js";
-import type { CommittedLog } from "./committed-log.js";
-import { violated } from "./violation.js";
+import type { NodeView } from "../observation.ts";
+import type { CommittedLog } from "./committed-log.ts";
+import { violated } from "./violation.ts";
 
 /**
  * READ: a linearizable read reflects every entry that was committed on any node when the read began. This is

@@ -1,7 +1,7 @@
-import type { LogEntry } from "../../../server/src/raft/index.js";
-import type { Applied, Change, Entry } from "../../../server/src/state-machine/index.js";
-import { sameEntry } from "./same.js";
-import { violated } from "./violation.js";
+import type { LogEntry } from "../../../server/src/raft/index.ts";
+import type { Applied, Change, Entry } from "../../../server/src/state-machine/index.ts";
+import { sameEntry } from "./same.ts";
+import { violated } from "./violation.ts";
 
 /** One log entry as the first node applied it. */
 export interface AppliedEntry {

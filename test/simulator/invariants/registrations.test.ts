@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { HandMadeRun, violationOf } from "./hand-made-run.test-support.js";
+import { HandMadeRun, violationOf } from "./hand-made-run.test-support.ts";
 
 const path = "/d/orders/1";
 /** Milliseconds just past the checker's grace period. */

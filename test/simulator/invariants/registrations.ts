@@ -1,6 +1,6 @@
-import type { Change } from "../../../server/src/state-machine/index.js";
-import type { ClientEvent } from "../observation.js";
-import { violated } from "./violation.js";
+import type { Change } from "../../../server/src/state-machine/index.ts";
+import type { ClientEvent } from "../observation.ts";
+import { violated } from "./violation.ts";
 
 type InstanceEvent = Extract<
   ClientEvent,

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { barrierPath } from "../workload/rounds.js";
-import { command, HandMadeRun, put, violationOf } from "./hand-made-run.test-support.js";
+import { barrierPath } from "../workload/rounds.ts";
+import { command, HandMadeRun, put, violationOf } from "./hand-made-run.test-support.ts";
 
 /** Adds `count` parties that wait at the barrier, and returns their keys. */
 function waiting(run: HandMadeRun, count: number): string[] {

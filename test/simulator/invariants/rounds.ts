@@ -1,8 +1,8 @@
-import { type Change, type Entry, isSequential } from "../../../server/src/state-machine/index.js";
-import type { ClientEvent } from "../observation.js";
-import { barrierPath, PARTIES } from "../workload/rounds.js";
-import { textOf } from "./entry-text.js";
-import { violated } from "./violation.js";
+import { type Change, type Entry, isSequential } from "../../../server/src/state-machine/index.ts";
+import type { ClientEvent } from "../observation.ts";
+import { barrierPath, PARTIES } from "../workload/rounds.ts";
+import { textOf } from "./entry-text.ts";
+import { violated } from "./violation.ts";
 
 type RoundEvent = Extract<ClientEvent, { kind: "roundEntered" | "roundLeft" | "idTaken" }>;
 

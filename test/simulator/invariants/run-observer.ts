@@ -1,21 +1,21 @@
-import type { HardState, LogEntry, LogPosition } from "../../../server/src/raft/index.js";
-import type { Applied, Checkpoint, Command, StateMachine } from "../../../server/src/state-machine/index.js";
-import type { PermissionHistory } from "../access/permission-history.js";
-import { ClientChecks, type ClientSummary } from "../checkers/client-checks.js";
-import type { Judged } from "../faults/outage-log.js";
-import type { Append, ClientEvent, NodePromise, NodeView, Observer } from "../observation.js";
-import { AppliedChecks } from "./applied-checks.js";
-import { CalmCheck, type CalmConditions, type CalmScope } from "./calm.js";
-import { ClientPromises } from "./clients.js";
-import { CommittedLog } from "./committed-log.js";
-import { Configurations } from "./configurations.js";
-import { Durability } from "./durability.js";
-import { DurableDisk } from "./durable-disk.js";
-import { ElectionSafety } from "./election-safety.js";
-import { checkFinalState } from "./equal-state.js";
-import { checkLeaderCompleteness } from "./leader-completeness.js";
-import type { LeaseBounds } from "./lease-ends.js";
-import { LogMatching } from "./log-matching.js";
+import type { HardState, LogEntry, LogPosition } from "../../../server/src/raft/index.ts";
+import type { Applied, Checkpoint, Command, StateMachine } from "../../../server/src/state-machine/index.ts";
+import type { PermissionHistory } from "../access/permission-history.ts";
+import { ClientChecks, type ClientSummary } from "../checkers/client-checks.ts";
+import type { Judged } from "../faults/outage-log.ts";
+import type { Append, ClientEvent, NodePromise, NodeView, Observer } from "../observation.ts";
+import { AppliedChecks } from "./applied-checks.ts";
+import { CalmCheck, type CalmConditions, type CalmScope } from "./calm.ts";
+import { ClientPromises } from "./clients.ts";
+import { CommittedLog } from "./committed-log.ts";
+import { Configurations } from "./configurations.ts";
+import { Durability } from "./durability.ts";
+import { DurableDisk } from "./durable-disk.ts";
+import { ElectionSafety } from "./election-safety.ts";
+import { checkFinalState } from "./equal-state.ts";
+import { checkLeaderCompleteness } from "./leader-completeness.ts";
+import type { LeaseBounds } from "./lease-ends.ts";
+import { LogMatching } from "./log-matching.ts";
 import {
   checkApplied,
   checkBoot,
@@ -26,12 +26,12 @@ import {
   checkStateIndex,
   checkStep,
   checkTermReceived,
-} from "./monotonicity.js";
-import { NodeTrack } from "./node-track.js";
-import { type ClientStatus, type Clocks, Progress, progressBounds, type ServerStatus } from "./progress.js";
-import { checkPromise } from "./promises.js";
-import { ReadFreshness } from "./read-freshness.js";
-import { InvariantViolated, violated } from "./violation.js";
+} from "./monotonicity.ts";
+import { NodeTrack } from "./node-track.ts";
+import { type ClientStatus, type Clocks, Progress, progressBounds, type ServerStatus } from "./progress.ts";
+import { checkPromise } from "./promises.ts";
+import { ReadFreshness } from "./read-freshness.ts";
+import { InvariantViolated, violated } from "./violation.ts";
 
 /** The run parameters that the checks depend on. */
 export interface ObserverOptions extends LeaseBounds, Clocks, CalmConditions {

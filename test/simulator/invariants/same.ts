@@ -1,6 +1,6 @@
-import type { Change, Entry, Result } from "../../../server/src/state-machine/index.js";
-import { compareValues } from "../../../server/src/state-machine/keys/value.js";
-import type { EntrySeen } from "../observation.js";
+import type { Change, Entry, Result } from "../../../server/src/state-machine/index.ts";
+import { compareValues } from "../../../server/src/state-machine/keys/value.ts";
+import type { EntrySeen } from "../observation.ts";
 
 /** Whether two versions of one key are the same. */
 export function sameEntry(left: Entry | undefined, right: Entry | undefined): boolean {

@@ -1,5 +1,5 @@
-import type { ClientEvent } from "../observation.js";
-import { violated } from "./violation.js";
+import type { ClientEvent } from "../observation.ts";
+import { violated } from "./violation.ts";
 
 type SessionEvent = Extract<ClientEvent, { kind: "sessionState" }>;
 type State = SessionEvent["state"];

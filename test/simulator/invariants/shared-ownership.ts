@@ -1,7 +1,7 @@
-import { type Change, type Entry, isSequential } from "../../../server/src/state-machine/index.js";
-import type { ClientEvent } from "../observation.js";
-import { PERMITS, readWriteLockPath, semaphorePath } from "../workload/shared-locks.js";
-import { violated } from "./violation.js";
+import { type Change, type Entry, isSequential } from "../../../server/src/state-machine/index.ts";
+import type { ClientEvent } from "../observation.ts";
+import { PERMITS, readWriteLockPath, semaphorePath } from "../workload/shared-locks.ts";
+import { violated } from "./violation.ts";
 
 type Granted = Extract<ClientEvent, { kind: "sharedGranted" }>;
 

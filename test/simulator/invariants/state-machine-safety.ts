@@ -1,6 +1,6 @@
-import type { LogEntry } from "../../../server/src/raft/index.js";
-import { sameContents } from "./log-matching.js";
-import { violated } from "./violation.js";
+import type { LogEntry } from "../../../server/src/raft/index.ts";
+import { sameContents } from "./log-matching.ts";
+import { violated } from "./violation.ts";
 
 /**
  * Checks state machine safety (SMS): all nodes apply the same entry at each index (Raft paper, figure 3).

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { accounts, guards, tagPath } from "../workload/transactions.js";
-import { command, HandMadeRun, put, violationOf } from "./hand-made-run.test-support.js";
+import { accounts, guards, tagPath } from "../workload/transactions.ts";
+import { command, HandMadeRun, put, violationOf } from "./hand-made-run.test-support.ts";
 
 const [a, b] = accounts;
 

@@ -1,8 +1,8 @@
-import type { Change, Entry } from "../../../server/src/state-machine/index.js";
-import type { ClientEvent } from "../observation.js";
-import { accounts, guards, tagPath } from "../workload/transactions.js";
-import { textOf } from "./entry-text.js";
-import { violated } from "./violation.js";
+import type { Change, Entry } from "../../../server/src/state-machine/index.ts";
+import type { ClientEvent } from "../observation.ts";
+import { accounts, guards, tagPath } from "../workload/transactions.ts";
+import { textOf } from "./entry-text.ts";
+import { violated } from "./violation.ts";
 
 type TransactionEvent = Extract<ClientEvent, { kind: "transacted" | "transactionRefused" | "balancesRead" }>;
 

@@ -1,5 +1,5 @@
-import type { CommandEffect } from "./command-effect.js";
-import { violated } from "./violation.js";
+import type { CommandEffect } from "./command-effect.ts";
+import { violated } from "./violation.ts";
 
 /** Prefix of the values that the `pipelines` workload writes. The call's number follows it. */
 export const CALL_PREFIX = "call ";

@@ -1,4 +1,4 @@
-import type { Mutation } from "./mutation.js";
+import type { Mutation } from "./mutation.ts";
 
 const autopilot = "server/src/node/members/autopilot.ts";
 const preference = "server/src/node/members/leadership/leader-preference.ts";

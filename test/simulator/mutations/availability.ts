@@ -1,5 +1,5 @@
-import type { Overrides } from "../run/options.js";
-import type { Edit, Mutation } from "./mutation.js";
+import type { Overrides } from "../run/options.ts";
+import type { Edit, Mutation } from "./mutation.ts";
 
 /** A bug that makes clients wait for longer than the promised recovery time. */
 function late(name: string, wrong: string, edit: Edit, options: Overrides = { fleetSessions: 0 }): Mutation {

@@ -1,4 +1,4 @@
-import type { Mutation } from "./mutation.js";
+import type { Mutation } from "./mutation.ts";
 
 /** Bugs that let a copied or rolled-back disk harm the cluster. */
 export const cloneMutations: readonly Mutation[] = [

@@ -3,10 +3,10 @@ import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync, wri
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { bundleServer, root, withBundleFolder } from "../build/bundle.js";
-import { applyEdits } from "./edits.js";
-import type { Mutation } from "./mutation.js";
-import { mutations } from "./registry.js";
+import { bundleServer, root, withBundleFolder } from "../build/bundle.ts";
+import { applyEdits } from "./edits.ts";
+import type { Mutation } from "./mutation.ts";
+import { mutations } from "./registry.ts";
 
 /** Matches compiler errors about an unknown name, member or export. */
 const UNKNOWN_NAME = /^(\S+)\(\d+,\d+\): error TS(?:2304|2305|2339|2551|2552|2663|2724): .*/gm;

@@ -1,4 +1,4 @@
-import type { Edit, Mutation, Promised } from "./mutation.js";
+import type { Edit, Mutation, Promised } from "./mutation.ts";
 
 const connections = "sdk/src/connection/connections.ts";
 const callAttempts = "sdk/src/calls/call-attempts.ts";

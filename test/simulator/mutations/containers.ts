@@ -1,4 +1,4 @@
-import type { Mutation } from "./mutation.js";
+import type { Mutation } from "./mutation.ts";
 
 /** Bugs in handling reused addresses, and in the conditions for replacing a member. */
 export const containerMutations: readonly Mutation[] = [

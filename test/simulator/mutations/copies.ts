@@ -1,4 +1,4 @@
-import type { Mutation } from "./mutation.js";
+import type { Mutation } from "./mutation.ts";
 
 /** Bugs that make a local copy of a subtree show a state that never existed. */
 export const copyMutations: readonly Mutation[] = [

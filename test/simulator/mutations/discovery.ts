@@ -1,4 +1,4 @@
-import type { Mutation } from "./mutation.js";
+import type { Mutation } from "./mutation.ts";
 
 const persistentKey = "sdk/src/recipes/discovery/persistent-key.ts";
 

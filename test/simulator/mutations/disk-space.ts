@@ -1,4 +1,4 @@
-import type { Mutation } from "./mutation.js";
+import type { Mutation } from "./mutation.ts";
 
 const node = "server/src/node/node.ts";
 const lowSpaceControl = "server/src/node/maintenance/low-space-control.ts";

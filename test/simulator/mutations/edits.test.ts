@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { applyEdits } from "./edits.js";
+import { applyEdits } from "./edits.ts";
 
 const edit = {
   file: "a.ts",

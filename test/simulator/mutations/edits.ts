@@ -1,4 +1,4 @@
-import type { Edit, Patch } from "./mutation.js";
+import type { Edit, Patch } from "./mutation.ts";
 
 const NAME = /#?[A-Za-z_$][\w$]*/g;
 /** What the formatter may add or remove between two tokens when a line gets longer or shorter. */

@@ -1,4 +1,4 @@
-import type { Mutation } from "./mutation.js";
+import type { Mutation } from "./mutation.ts";
 
 const core = "server/src/raft/core.ts";
 const earlyCampaigns = "server/src/raft/early-campaigns.ts";

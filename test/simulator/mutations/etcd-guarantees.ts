@@ -1,5 +1,5 @@
-import type { WorkloadKind } from "../run/options.js";
-import type { Edit, Mutation, Promised } from "./mutation.js";
+import type { WorkloadKind } from "../run/options.ts";
+import type { Edit, Mutation, Promised } from "./mutation.ts";
 
 /** Defines a bug that simulated etcd clients detect, with the workloads that expose it fastest. */
 function bug(

@@ -1,6 +1,6 @@
-import { OLDEST_LEVEL } from "@quorate/common/feature-levels";
-import { allNewest } from "../run/versions.js";
-import type { Mutation } from "./mutation.js";
+import { OLDEST_LEVEL } from "#common/feature-levels";
+import { allNewest } from "../run/versions.ts";
+import type { Mutation } from "./mutation.ts";
 
 const stateMachine = "server/src/state-machine/state-machine.ts";
 const route = "server/src/node/requests/proposal-route.ts";

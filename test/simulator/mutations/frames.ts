@@ -1,4 +1,4 @@
-import type { Mutation } from "./mutation.js";
+import type { Mutation } from "./mutation.ts";
 
 const frames = "server/src/transport/frames/frames.ts";
 const service = "server/src/transport/frames/framed-service.ts";

@@ -1,4 +1,4 @@
-import type { Edit, Mutation, Promised } from "./mutation.js";
+import type { Edit, Mutation, Promised } from "./mutation.ts";
 
 const QUEUE = "server/src/node/durability/log-queue.ts";
 const LOG = "server/src/raft/log.ts";

@@ -1,4 +1,4 @@
-import type { Mutation } from "./mutation.js";
+import type { Mutation } from "./mutation.ts";
 
 const hearing = "server/src/raft/leader-contact.ts";
 const leaseTimers = "server/src/node/leases/lease-timers.ts";

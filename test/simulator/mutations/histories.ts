@@ -1,4 +1,4 @@
-import type { Mutation } from "./mutation.js";
+import type { Mutation } from "./mutation.ts";
 
 const serverBinding = "server/src/api/native/history-binding.ts";
 const clientBinding = "sdk/src/endpoints/history-binding.ts";

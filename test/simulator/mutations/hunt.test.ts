@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { drawOptions } from "../run/options.js";
-import type { Pool } from "../run/pool.js";
-import type { SeedResult } from "../run/result.js";
-import { huntInSimulation } from "./hunt.js";
+import { drawOptions } from "../run/options.ts";
+import type { Pool } from "../run/pool.ts";
+import type { SeedResult } from "../run/result.ts";
+import { huntInSimulation } from "./hunt.ts";
 
 function resultOf(seed: number, invariant: string | undefined): SeedResult {
   return {

@@ -1,5 +1,5 @@
-import { generateSeeds, type Pool } from "../run/pool.js";
-import type { Mutation } from "./mutation.js";
+import { generateSeeds, type Pool } from "../run/pool.ts";
+import type { Mutation } from "./mutation.ts";
 
 /** How a mutation was caught. */
 export interface Caught {

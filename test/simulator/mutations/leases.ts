@@ -1,4 +1,4 @@
-import type { Mutation } from "./mutation.js";
+import type { Mutation } from "./mutation.ts";
 
 const leaseTimers = "server/src/node/leases/lease-timers.ts";
 

@@ -1,4 +1,4 @@
-import type { Mutation } from "./mutation.js";
+import type { Mutation } from "./mutation.ts";
 
 const standing = "server/src/state-machine/lock-standing.ts";
 const detached = "sdk/src/recipes/locks/detached-lock.ts";

@@ -1,5 +1,5 @@
-import type { Overrides } from "../run/options.js";
-import type { Mutation } from "./mutation.js";
+import type { Overrides } from "../run/options.ts";
+import type { Mutation } from "./mutation.ts";
 
 /**
  * Disables the administrative check that a quorum of voters is up, which runs before Raft's own checks and

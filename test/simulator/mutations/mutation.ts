@@ -1,6 +1,6 @@
-import type { InvariantName } from "../invariants/violation.js";
-import type { Overrides } from "../run/options.js";
-import type { Theme } from "../run/themes.js";
+import type { InvariantName } from "../invariants/violation.ts";
+import type { Overrides } from "../run/options.ts";
+import type { Theme } from "../run/themes.ts";
 
 /**
  * The guarantees that a mutation may break: the observer's invariants, liveness of a healed cluster, and the

@@ -1,4 +1,4 @@
-import type { Mutation } from "./mutation.js";
+import type { Mutation } from "./mutation.ts";
 
 const contender = "sdk/src/recipes/ownership/contender.ts";
 

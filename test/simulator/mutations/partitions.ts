@@ -1,4 +1,4 @@
-import type { Mutation } from "./mutation.js";
+import type { Mutation } from "./mutation.ts";
 
 const runs = "sdk/src/recipes/partitions/partition-runs.ts";
 

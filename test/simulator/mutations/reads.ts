@@ -1,4 +1,4 @@
-import type { Mutation } from "./mutation.js";
+import type { Mutation } from "./mutation.ts";
 
 const readIndex = "server/src/raft/read-index.ts";
 const reads = "server/src/node/requests/reads.ts";

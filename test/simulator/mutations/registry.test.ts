@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { root } from "../build/bundle.js";
-import { applyEdits } from "./edits.js";
-import { findMutation, mutations } from "./registry.js";
+import { root } from "../build/bundle.ts";
+import { applyEdits } from "./edits.ts";
+import { findMutation, mutations } from "./registry.ts";
 
 describe("the registry of mutations", () => {
   it("mutation names are unique", () => {

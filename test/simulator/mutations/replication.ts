@@ -1,4 +1,4 @@
-import type { Mutation } from "./mutation.js";
+import type { Mutation } from "./mutation.ts";
 
 const following = "server/src/raft/following.ts";
 const log = "server/src/raft/log.ts";
@@ -190,8 +190,8 @@ export const replicationMutations: readonly Mutation[] = [
     edits: [
       {
         file: readIndex,
-        find: 'import { majorityReached } from "./quorum.js";',
-        replace: 'import { isQuorumActive, majorityReached } from "./quorum.js";',
+        find: 'import { majorityReached } from "./quorum.ts";',
+        replace: 'import { isQuorumActive, majorityReached } from "./quorum.ts";',
       },
       {
         file: readIndex,

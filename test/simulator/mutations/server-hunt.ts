@@ -3,9 +3,9 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
-import { bundleServer, root, withBundleFolder } from "../build/bundle.js";
-import type { Caught } from "./hunt.js";
-import type { Mutation, Patch, Promised } from "./mutation.js";
+import { bundleServer, root, withBundleFolder } from "../build/bundle.ts";
+import type { Caught } from "./hunt.ts";
+import type { Mutation, Patch, Promised } from "./mutation.ts";
 
 /** The fields used from a run's results file. */
 interface Results {

@@ -1,4 +1,4 @@
-import type { Edit, Mutation } from "./mutation.js";
+import type { Edit, Mutation } from "./mutation.ts";
 
 const raft = "server/src/raft/raft.ts";
 const replication = "server/src/raft/replication.ts";

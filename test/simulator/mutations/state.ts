@@ -1,5 +1,5 @@
-import type { Overrides } from "../run/options.js";
-import type { Mutation } from "./mutation.js";
+import type { Overrides } from "../run/options.ts";
+import type { Mutation } from "./mutation.ts";
 
 const applier = "server/src/state-machine/applier.ts";
 const leaseClock = "server/src/node/leases/lease-timers.ts";

@@ -1,4 +1,4 @@
-import type { Mutation } from "./mutation.js";
+import type { Mutation } from "./mutation.ts";
 
 const scan = "server/src/storage/log/log-scan.ts";
 const segmentFile = "server/src/storage/log/segment-file.ts";

@@ -1,4 +1,4 @@
-import type { Mutation } from "./mutation.js";
+import type { Mutation } from "./mutation.ts";
 
 const watch = "server/src/node/watches/watch.ts";
 const historyScan = "server/src/node/watches/history-scan.ts";

@@ -1,6 +1,6 @@
-import { currentProcess } from "../world/world.js";
-import { currentNetwork } from "./ambient.js";
-import { NAME_OF_ALL_NODES } from "./paths.js";
+import { currentProcess } from "../world/world.ts";
+import { currentNetwork } from "./ambient.ts";
+import { NAME_OF_ALL_NODES } from "./paths.ts";
 
 // Replaces the SDK's name resolver. The simulated network routes by host name, so those serve as addresses.
 

@@ -1,10 +1,10 @@
 import { EventEmitter } from "node:events";
-import { spend } from "../world/cpu.js";
-import type { Dial, Handle } from "../world/footprint.js";
-import { currentProcess, currentWorld } from "../world/world.js";
-import { currentNetwork } from "./ambient.js";
-import type { Connection, Keepalive } from "./connection.js";
-import type { Dialled } from "./network.js";
+import { spend } from "../world/cpu.ts";
+import type { Dial, Handle } from "../world/footprint.ts";
+import { currentProcess, currentWorld } from "../world/world.ts";
+import { currentNetwork } from "./ambient.ts";
+import type { Connection, Keepalive } from "./connection.ts";
+import type { Dialled } from "./network.ts";
 
 /** The credentials of an SDK client's channel. */
 export interface ObservedCredentials {

@@ -1,5 +1,5 @@
-import type { Process } from "../world/process.js";
-import type { Link, Network } from "./network.js";
+import type { Process } from "../world/process.ts";
+import type { Link, Network } from "./network.ts";
 
 /** HTTP/2 ping settings of one side. */
 export interface Keepalive {

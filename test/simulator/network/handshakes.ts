@@ -1,6 +1,6 @@
-import { spend } from "../world/cpu.js";
-import type { Process } from "../world/process.js";
-import { currentProcess, currentWorld } from "../world/world.js";
+import { spend } from "../world/cpu.ts";
+import type { Process } from "../world/process.ts";
+import { currentProcess, currentWorld } from "../world/world.ts";
 
 interface Caller {
   readonly hasLeft: () => boolean;

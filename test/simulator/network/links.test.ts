@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { Process } from "../world/process.js";
-import { Random } from "../world/random.js";
-import { World } from "../world/world.js";
-import type { Connection } from "./connection.js";
-import { Network } from "./network.js";
+import { Process } from "../world/process.ts";
+import { Random } from "../world/random.ts";
+import { World } from "../world/world.ts";
+import type { Connection } from "./connection.ts";
+import { Network } from "./network.ts";
 
 const start = (): Network =>
   new Network(new World(), new Random(1), { baseMs: 1, jitterMs: 1, encoding: false });

@@ -1,5 +1,5 @@
-import type { Random } from "../world/random.js";
-import { currentProcess, type World } from "../world/world.js";
+import type { Random } from "../world/random.ts";
+import { currentProcess, type World } from "../world/world.ts";
 
 /** Host name prefix of the second cluster, whose nodes resolve the shared member names to these hosts. */
 export const TWIN_PREFIX = "twin-";

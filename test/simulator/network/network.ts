@@ -1,13 +1,13 @@
 import type { Metadata } from "@grpc/grpc-js";
-import type { Process } from "../world/process.js";
-import type { Random } from "../world/random.js";
-import type { World } from "../world/world.js";
-import { Connection, type Keepalive } from "./connection.js";
-import { Handshakes } from "./handshakes.js";
-import { Names } from "./names.js";
-import type { ClientProxy } from "./proxy.js";
-import { Replays } from "./replays.js";
-import { SlowReaders } from "./slow-readers.js";
+import type { Process } from "../world/process.ts";
+import type { Random } from "../world/random.ts";
+import type { World } from "../world/world.ts";
+import { Connection, type Keepalive } from "./connection.ts";
+import { Handshakes } from "./handshakes.ts";
+import { Names } from "./names.ts";
+import type { ClientProxy } from "./proxy.ts";
+import { Replays } from "./replays.ts";
+import { SlowReaders } from "./slow-readers.ts";
 
 /** Fault rates for Raft messages between servers, which Raft treats as unreliable datagrams. */
 export interface MessageFaults {

@@ -1,12 +1,12 @@
 import { ServerCredentials } from "@grpc/grpc-js";
-import { hostOf } from "@quorate/common/address";
-import type { Ports } from "../../../server/src/ports/ports.js";
-import { plainDialling } from "../../../server/src/transport/dialling.js";
-import type { Port } from "../../../server/src/transport/port.js";
-import { currentProcess } from "../world/world.js";
-import { currentNetwork } from "./ambient.js";
-import { CalledSocket } from "./frames/called-socket.js";
-import { CallingSocket } from "./frames/calling-socket.js";
+import { hostOf } from "#common/address";
+import type { Ports } from "../../../server/src/ports/ports.ts";
+import { plainDialling } from "../../../server/src/transport/dialling.ts";
+import type { Port } from "../../../server/src/transport/port.ts";
+import { currentProcess } from "../world/world.ts";
+import { currentNetwork } from "./ambient.ts";
+import { CalledSocket } from "./frames/called-socket.ts";
+import { CallingSocket } from "./frames/calling-socket.ts";
 
 // Replaces the server's tls/ports.ts: the simulated network has no certificates.
 

@@ -1,13 +1,13 @@
 import { status as grpcStatus, Metadata } from "@grpc/grpc-js";
-import { spend } from "../world/cpu.js";
-import { Process } from "../world/process.js";
-import type { Random } from "../world/random.js";
-import { currentProcess } from "../world/world.js";
-import { Connection } from "./connection.js";
-import type { RemoteClientCall, RemoteServerCall } from "./grpc/frames.js";
-import { acceptCall, acceptCallsOn } from "./grpc/server.js";
-import type { Dialled, Network } from "./network.js";
-import { type Path, SHARED_ADDRESSES } from "./paths.js";
+import { spend } from "../world/cpu.ts";
+import { Process } from "../world/process.ts";
+import type { Random } from "../world/random.ts";
+import { currentProcess } from "../world/world.ts";
+import { Connection } from "./connection.ts";
+import type { RemoteClientCall, RemoteServerCall } from "./grpc/frames.ts";
+import { acceptCall, acceptCallsOn } from "./grpc/server.ts";
+import type { Dialled, Network } from "./network.ts";
+import { type Path, SHARED_ADDRESSES } from "./paths.ts";
 
 /**
  * The health checks: their interval in milliseconds, and how many in a row change a node's status. A proxy

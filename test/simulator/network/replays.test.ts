@@ -1,6 +1,6 @@
 import { Metadata } from "@grpc/grpc-js";
 import { expect, it, vi } from "vitest";
-import { Replays } from "./replays.js";
+import { Replays } from "./replays.ts";
 
 function handshake(from: number, to: number) {
   const metadata = new Metadata();

@@ -1,7 +1,7 @@
 import type { Metadata } from "@grpc/grpc-js";
-import type { World } from "../world/world.js";
-import { CLONE_PREFIX } from "./names.js";
-import type { Network } from "./network.js";
+import type { World } from "../world/world.ts";
+import { CLONE_PREFIX } from "./names.ts";
+import type { Network } from "./network.ts";
 
 /** Delay before a message is replayed, so that it arrives in the same term or a few terms later. */
 const REPLAY_MIN_MS = 100;

@@ -1,4 +1,4 @@
-import type { Process } from "../world/process.js";
+import type { Process } from "../world/process.ts";
 
 /** The Watch RPC, on which the server pushes messages without waiting for requests. */
 const PUSHED = "/quorate.v1.WatchService/Watch";

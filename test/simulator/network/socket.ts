@@ -1,8 +1,8 @@
 import { Socket } from "node:net";
-import type { Process } from "../world/process.js";
-import { currentProcess, currentWorld } from "../world/world.js";
-import { currentNetwork } from "./ambient.js";
-import type { Connection } from "./connection.js";
+import type { Process } from "../world/process.ts";
+import { currentProcess, currentWorld } from "../world/world.ts";
+import { currentNetwork } from "./ambient.ts";
+import type { Connection } from "./connection.ts";
 
 /** How the network treats the bytes of one write. */
 export interface Passage {

@@ -1,9 +1,9 @@
 import { create } from "@bufbuild/protobuf";
 import { Metadata } from "@grpc/grpc-js";
-import { PeerMessageSchema, WatchReplySchema, WatchRequestSchema } from "@quorate/proto";
 import { describe, expect, it } from "vitest";
-import { violationOf } from "../invariants/hand-made-run.test-support.js";
-import { promisesIn, WatchDeliveries } from "./wire-taps.js";
+import { PeerMessageSchema, WatchReplySchema, WatchRequestSchema } from "#proto";
+import { violationOf } from "../invariants/hand-made-run.test-support.ts";
+import { promisesIn, WatchDeliveries } from "./wire-taps.ts";
 
 const stream = {};
 

@@ -1,7 +1,7 @@
 import type { Metadata } from "@grpc/grpc-js";
-import type { PeerMessage, WatchReply, WatchRequest } from "@quorate/proto";
-import { violated } from "../invariants/violation.js";
-import type { NodePromise, NodeView } from "../observation.js";
+import type { PeerMessage, WatchReply, WatchRequest } from "#proto";
+import { violated } from "../invariants/violation.ts";
+import type { NodePromise, NodeView } from "../observation.ts";
 
 /**
  * Lists what must be durable on the sender's disk before these messages are sent. `view` is the sender's

@@ -1,4 +1,4 @@
-import { currentProcess } from "../world/world.js";
+import { currentProcess } from "../world/world.ts";
 
 // Replaces node:crypto: randomness comes from the seed, hashes are the real ones.
 export {

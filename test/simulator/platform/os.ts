@@ -1,4 +1,4 @@
-import { performance } from "../world/globals.js";
+import { performance } from "../world/globals.ts";
 
 export { availableParallelism, homedir, tmpdir } from "node:os";
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { bounds as sdk } from "../../../sdk/src/bounds.js";
-import { boundTables, productionBounds as server } from "./bound-tables.js";
+import { bounds as sdk } from "../../../sdk/src/bounds.ts";
+import { boundTables, productionBounds as server } from "./bound-tables.ts";
 
 /** The SDK's default `requestTimeoutMs`, and etcdctl's. */
 const CLIENT_TIMEOUT_MS = 5_000;

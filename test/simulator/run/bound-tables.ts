@@ -1,12 +1,12 @@
-import { apiBounds } from "../../../server/src/api/bounds.js";
-import { backupBounds } from "../../../server/src/backup/bounds.js";
-import { bounds } from "../../../server/src/bounds.js";
-import { nodeBounds } from "../../../server/src/node/bounds.js";
-import { observabilityBounds } from "../../../server/src/observability/bounds.js";
-import { operationBounds } from "../../../server/src/operations/bounds.js";
-import { portBounds } from "../../../server/src/ports/bounds.js";
-import { storageBounds } from "../../../server/src/storage/bounds.js";
-import { transportBounds } from "../../../server/src/transport/bounds.js";
+import { apiBounds } from "../../../server/src/api/bounds.ts";
+import { backupBounds } from "../../../server/src/backup/bounds.ts";
+import { bounds } from "../../../server/src/bounds.ts";
+import { nodeBounds } from "../../../server/src/node/bounds.ts";
+import { observabilityBounds } from "../../../server/src/observability/bounds.ts";
+import { operationBounds } from "../../../server/src/operations/bounds.ts";
+import { portBounds } from "../../../server/src/ports/bounds.ts";
+import { storageBounds } from "../../../server/src/storage/bounds.ts";
+import { transportBounds } from "../../../server/src/transport/bounds.ts";
 
 /** The server's tables of fixed limits: the shared one, and each directory's own. */
 export const boundTables = [

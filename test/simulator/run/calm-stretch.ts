@@ -1,9 +1,9 @@
-import type { RaftView } from "../cluster/raft-view.js";
-import { mend } from "../faults/disks.js";
-import { passToPreferredLeader } from "./preferred-leader.js";
-import { passResets } from "./reset-stretch.js";
-import type { RunParts } from "./run-parts.js";
-import { keepsLeases } from "./themes.js";
+import type { RaftView } from "../cluster/raft-view.ts";
+import { mend } from "../faults/disks.ts";
+import { passToPreferredLeader } from "./preferred-leader.ts";
+import { passResets } from "./reset-stretch.ts";
+import type { RunParts } from "./run-parts.ts";
+import { keepsLeases } from "./themes.ts";
 
 /** Milliseconds for administrators to finish their tasks; otherwise the fault-free period is not checked. */
 const ADMINISTRATORS_MAX_MS = 10_000;

@@ -1,4 +1,4 @@
-import type { Random } from "../world/random.js";
+import type { Random } from "../world/random.ts";
 
 /** A period without faults in the middle of a run. */
 export interface Calm {

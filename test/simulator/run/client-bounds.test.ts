@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { drawOptions } from "./options.js";
+import { drawOptions } from "./options.ts";
 
 it("the SDK's mode for clusters with many sessions is enabled in a minority of runs", () => {
   const runs = Array.from({ length: 100 }, (_, seed) => drawOptions(seed));

@@ -1,5 +1,5 @@
-import { bounds } from "../../../sdk/src/bounds.js";
-import type { Random } from "../world/random.js";
+import { bounds } from "../../../sdk/src/bounds.ts";
+import type { Random } from "../world/random.ts";
 
 const productionBounds = { ...bounds };
 /** Fraction of runs that enable the SDK's mode for clusters with many sessions. */

@@ -1,14 +1,14 @@
-import { clientAddress, type SimulatedNode } from "../cluster/simulated-node.js";
-import type { RunObserver } from "../invariants/index.js";
-import type { ClientEvent } from "../observation.js";
-import { WorkloadClient } from "../workload/client.js";
-import { Credentials, Operator } from "../workload/operator.js";
-import type { RunIds } from "../workload/recorder.js";
-import { Process } from "../world/process.js";
-import type { Random } from "../world/random.js";
-import type { World } from "../world/world.js";
-import { abbreviate } from "./abbreviate.js";
-import type { SimulationOptions } from "./options.js";
+import { clientAddress, type SimulatedNode } from "../cluster/simulated-node.ts";
+import type { RunObserver } from "../invariants/index.ts";
+import type { ClientEvent } from "../observation.ts";
+import { WorkloadClient } from "../workload/client.ts";
+import { Credentials, Operator } from "../workload/operator.ts";
+import type { RunIds } from "../workload/recorder.ts";
+import { Process } from "../world/process.ts";
+import type { Random } from "../world/random.ts";
+import type { World } from "../world/world.ts";
+import { abbreviate } from "./abbreviate.ts";
+import type { SimulationOptions } from "./options.ts";
 
 /** Salt for a fork of the run's random source; must be unique. */
 const OPERATOR_SALT = 5_000;

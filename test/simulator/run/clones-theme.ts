@@ -1,6 +1,6 @@
-import type { Random } from "../world/random.js";
-import type { SimulationOptions } from "./options.js";
-import { allNewest } from "./versions.js";
+import type { Random } from "../world/random.ts";
+import type { SimulationOptions } from "./options.ts";
+import { allNewest } from "./versions.ts";
 
 /**
  * Snapshots of running nodes are started beside them, or in their place. The network is otherwise healthy,

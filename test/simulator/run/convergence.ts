@@ -1,12 +1,12 @@
-import { clientAddress, isOlder, type SimulatedNode } from "../cluster/simulated-node.js";
-import { mend } from "../faults/disks.js";
-import { LeadershipRotation } from "../faults/leadership-rotation.js";
-import { CLOSING_CALLS_MAX_MS, CLOSING_WRITES, ClosingCalls } from "../workload/closing-calls.js";
-import { PLAIN_CALL_MAX_MS, PlainClient } from "../workload/plain-client.js";
-import { Process } from "../world/process.js";
-import { NotLive } from "./not-live.js";
-import { passToPreferredLeader } from "./preferred-leader.js";
-import type { RunParts } from "./run-parts.js";
+import { clientAddress, isOlder, type SimulatedNode } from "../cluster/simulated-node.ts";
+import { mend } from "../faults/disks.ts";
+import { LeadershipRotation } from "../faults/leadership-rotation.ts";
+import { CLOSING_CALLS_MAX_MS, CLOSING_WRITES, ClosingCalls } from "../workload/closing-calls.ts";
+import { PLAIN_CALL_MAX_MS, PlainClient } from "../workload/plain-client.ts";
+import { Process } from "../world/process.ts";
+import { NotLive } from "./not-live.ts";
+import { passToPreferredLeader } from "./preferred-leader.ts";
+import type { RunParts } from "./run-parts.ts";
 
 /** More space than any run uses, in bytes. */
 const AMPLE_SPACE_BYTES = 1_073_741_824;

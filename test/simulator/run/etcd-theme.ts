@@ -1,6 +1,6 @@
-import type { Random } from "../world/random.js";
-import type { SimulationOptions, WorkloadKind } from "./options.js";
-import { allNewest } from "./versions.js";
+import type { Random } from "../world/random.ts";
+import type { SimulationOptions, WorkloadKind } from "./options.ts";
+import { allNewest } from "./versions.ts";
 
 /** Each mix has clients of both APIs on the same keys. */
 const mixes: readonly (readonly WorkloadKind[])[] = [

@@ -1,7 +1,7 @@
-import { OLDEST_LEVEL } from "@quorate/common/feature-levels";
-import type { Random } from "../world/random.js";
-import type { SimulationOptions } from "./options.js";
-import { allNewest } from "./versions.js";
+import { OLDEST_LEVEL } from "#common/feature-levels";
+import type { Random } from "../world/random.ts";
+import type { SimulationOptions } from "./options.ts";
+import { allNewest } from "./versions.ts";
 
 /** Share of these runs whose cluster starts without TTLs and times, and is upgraded. */
 const UPGRADED_SHARE = 0.4;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { missedFloors } from "./floors.js";
-import { Summary } from "./summary.js";
+import { missedFloors } from "./floors.ts";
+import { Summary } from "./summary.ts";
 
 function summaryOf(paths: number, pathsUndecided: number): Summary {
   const summary = new Summary();

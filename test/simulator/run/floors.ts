@@ -1,9 +1,9 @@
-import { judgedCounter, outageKinds } from "../faults/outage-log.js";
-import { pairCounter } from "../invariants/clients.js";
-import { paths } from "../network/paths.js";
-import { activities } from "../workload/probe-plan.js";
-import { faultKinds } from "./fault-kinds.js";
-import type { Summary } from "./summary.js";
+import { judgedCounter, outageKinds } from "../faults/outage-log.ts";
+import { pairCounter } from "../invariants/clients.ts";
+import { paths } from "../network/paths.ts";
+import { activities } from "../workload/probe-plan.ts";
+import { faultKinds } from "./fault-kinds.ts";
+import type { Summary } from "./summary.ts";
 
 /** Minimum average activity per seed. A batch of seeds with less activity is inconclusive. */
 const floorsPerSeed: Readonly<Record<string, number>> = {

@@ -1,11 +1,11 @@
-import { bundleSimulation, withBundleFolder } from "../build/bundle.js";
-import { findMutation } from "../mutations/registry.js";
-import { missedFloors, unjudgedOutages } from "./floors.js";
-import type { Overrides } from "./options.js";
-import { Pool } from "./pool.js";
-import type { SeedResult } from "./result.js";
-import { Summary } from "./summary.js";
-import { ThemeFloors } from "./theme-floors.js";
+import { bundleSimulation, withBundleFolder } from "../build/bundle.ts";
+import { findMutation } from "../mutations/registry.ts";
+import { missedFloors, unjudgedOutages } from "./floors.ts";
+import type { Overrides } from "./options.ts";
+import { Pool } from "./pool.ts";
+import type { SeedResult } from "./result.ts";
+import { Summary } from "./summary.ts";
+import { ThemeFloors } from "./theme-floors.ts";
 
 /**
  * Bundles the simulation, with the named mutation if any, and calls `work` with a pool of threads that run

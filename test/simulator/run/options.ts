@@ -1,16 +1,16 @@
-import { LEADER_PRIORITY_USUAL, type promotions } from "../../../server/src/options/server-options.js";
-import type { ProbePlan } from "../workload/probe-plan.js";
-import { Random } from "../world/random.js";
-import { productionBounds } from "./bound-tables.js";
-import { type Calm, drawCalms } from "./calm.js";
-import { type DrawnClientBounds, drawClientBounds } from "./client-bounds.js";
-import { type FaultKind, swarmFaultKinds } from "./fault-kinds.js";
-import { type DrawnBounds, drawBounds } from "./server-bounds.js";
-import { concentrate, drawTheme, type Theme } from "./themes.js";
-import { drawVersions, mixed, type Versions } from "./versions.js";
-import { rareWorkloads, type WorkloadKind, workloadKinds } from "./workload-kinds.js";
+import { LEADER_PRIORITY_USUAL, type promotions } from "../../../server/src/options/server-options.ts";
+import type { ProbePlan } from "../workload/probe-plan.ts";
+import { Random } from "../world/random.ts";
+import { productionBounds } from "./bound-tables.ts";
+import { type Calm, drawCalms } from "./calm.ts";
+import { type DrawnClientBounds, drawClientBounds } from "./client-bounds.ts";
+import { type FaultKind, swarmFaultKinds } from "./fault-kinds.ts";
+import { type DrawnBounds, drawBounds } from "./server-bounds.ts";
+import { concentrate, drawTheme, type Theme } from "./themes.ts";
+import { drawVersions, mixed, type Versions } from "./versions.ts";
+import { rareWorkloads, type WorkloadKind, workloadKinds } from "./workload-kinds.ts";
 
-export type { LastingKind, WorkloadKind } from "./workload-kinds.js";
+export type { LastingKind, WorkloadKind } from "./workload-kinds.ts";
 
 /** The options that fully determine a run. */
 export interface SimulationOptions {

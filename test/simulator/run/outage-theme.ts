@@ -1,9 +1,9 @@
-import { PROBES, quietProbes } from "../workload/probe-plan.js";
-import type { Random } from "../world/random.js";
-import { productionBounds } from "./bound-tables.js";
-import { productionClientBounds } from "./client-bounds.js";
-import type { SimulationOptions } from "./options.js";
-import { allNewest } from "./versions.js";
+import { PROBES, quietProbes } from "../workload/probe-plan.ts";
+import type { Random } from "../world/random.ts";
+import { productionBounds } from "./bound-tables.ts";
+import { productionClientBounds } from "./client-bounds.ts";
+import type { SimulationOptions } from "./options.ts";
+import { allNewest } from "./versions.ts";
 
 /** The cost of a handshake, in milliseconds, up to which the promised recovery time includes it. */
 const PROMISED_HANDSHAKE_MS = 2;

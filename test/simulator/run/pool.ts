@@ -1,9 +1,9 @@
 import { availableParallelism } from "node:os";
 import { Worker } from "node:worker_threads";
-import type { RanFunctions } from "../coverage/probe.js";
-import { ProbedWorker } from "../coverage/probed-worker.js";
-import type { Overrides } from "./options.js";
-import type { SeedResult } from "./result.js";
+import type { RanFunctions } from "../coverage/probe.ts";
+import { ProbedWorker } from "../coverage/probed-worker.ts";
+import type { Overrides } from "./options.ts";
+import type { SeedResult } from "./result.ts";
 
 /** Default number of worker threads. */
 export const defaultWorkers = availableParallelism();

@@ -1,6 +1,6 @@
-import { isOlder, type SimulatedNode } from "../cluster/simulated-node.js";
-import { violated } from "../invariants/violation.js";
-import type { RunParts } from "./run-parts.js";
+import { isOlder, type SimulatedNode } from "../cluster/simulated-node.ts";
+import { violated } from "../invariants/violation.ts";
+import type { RunParts } from "./run-parts.ts";
 
 /**
  * Maximum milliseconds until the highest-priority voter leads. With the simulator's limits, a new leader

@@ -1,8 +1,8 @@
-import type { RaftView } from "../cluster/raft-view.js";
-import type { SimulatedNode } from "../cluster/simulated-node.js";
-import { violated } from "../invariants/violation.js";
-import type { Lane } from "../network/network.js";
-import type { RunParts } from "./run-parts.js";
+import type { RaftView } from "../cluster/raft-view.ts";
+import type { SimulatedNode } from "../cluster/simulated-node.ts";
+import { violated } from "../invariants/violation.ts";
+import type { Lane } from "../network/network.ts";
+import type { RunParts } from "./run-parts.ts";
 
 /** Number of resets that allow an immediate reconnect, and milliseconds between them. */
 const RESETS = 3;

@@ -1,4 +1,4 @@
-import type { SimulationOptions } from "./options.js";
+import type { SimulationOptions } from "./options.ts";
 
 /** A violation found in a run. */
 export interface ViolationReport {

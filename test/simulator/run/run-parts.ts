@@ -1,12 +1,12 @@
-import type { Administrator } from "../cluster/administrator.js";
-import type { SimulatedCluster } from "../cluster/cluster.js";
-import type { Nemesis } from "../faults/nemesis.js";
-import type { RunObserver } from "../invariants/index.js";
-import type { Network } from "../network/network.js";
-import type { Random } from "../world/random.js";
-import type { World } from "../world/world.js";
-import type { Clients } from "./clients.js";
-import type { SimulationOptions } from "./options.js";
+import type { Administrator } from "../cluster/administrator.ts";
+import type { SimulatedCluster } from "../cluster/cluster.ts";
+import type { Nemesis } from "../faults/nemesis.ts";
+import type { RunObserver } from "../invariants/index.ts";
+import type { Network } from "../network/network.ts";
+import type { Random } from "../world/random.ts";
+import type { World } from "../world/world.ts";
+import type { Clients } from "./clients.ts";
+import type { SimulationOptions } from "./options.ts";
 
 /** The components shared by the phases of a run. */
 export interface RunParts {

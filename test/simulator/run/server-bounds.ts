@@ -1,5 +1,5 @@
-import type { Random } from "../world/random.js";
-import { boundTables, productionBounds } from "./bound-tables.js";
+import type { Random } from "../world/random.ts";
+import { boundTables, productionBounds } from "./bound-tables.ts";
 
 /** Overrides for server limits that a run of a few seconds would otherwise never reach. */
 export interface DrawnBounds extends Partial<ReaderBounds> {

@@ -1,6 +1,6 @@
-import type { FaultKind } from "./fault-kinds.js";
-import type { Overrides, SimulationOptions, WorkloadKind } from "./options.js";
-import type { SeedResult } from "./result.js";
+import type { FaultKind } from "./fault-kinds.ts";
+import type { Overrides, SimulationOptions, WorkloadKind } from "./options.ts";
+import type { SeedResult } from "./result.ts";
 
 /** Maximum number of runs tried while shrinking. */
 const ATTEMPTS_MAX = 60;

@@ -1,21 +1,21 @@
 import { performance as machineClock } from "node:perf_hooks";
-import { Administrator } from "../cluster/administrator.js";
-import { Unexpected } from "../cluster/unexpected.js";
-import { watchesAt } from "../cluster/watch-taps.js";
-import { Nemesis } from "../faults/nemesis.js";
-import { FurtherFaults } from "../invariants/further-faults.js";
-import { InvariantViolated } from "../invariants/index.js";
-import type { Process } from "../world/process.js";
-import { abbreviate } from "./abbreviate.js";
-import { passCalm } from "./calm-stretch.js";
-import { Clients } from "./clients.js";
-import { Convergence } from "./convergence.js";
-import { NotLive } from "./not-live.js";
-import type { SimulationOptions } from "./options.js";
-import { stormMs } from "./outage-theme.js";
-import type { SeedResult } from "./result.js";
-import type { RunParts } from "./run-parts.js";
-import { Stage } from "./stage.js";
+import { Administrator } from "../cluster/administrator.ts";
+import { Unexpected } from "../cluster/unexpected.ts";
+import { watchesAt } from "../cluster/watch-taps.ts";
+import { Nemesis } from "../faults/nemesis.ts";
+import { FurtherFaults } from "../invariants/further-faults.ts";
+import { InvariantViolated } from "../invariants/index.ts";
+import type { Process } from "../world/process.ts";
+import { abbreviate } from "./abbreviate.ts";
+import { passCalm } from "./calm-stretch.ts";
+import { Clients } from "./clients.ts";
+import { Convergence } from "./convergence.ts";
+import { NotLive } from "./not-live.ts";
+import type { SimulationOptions } from "./options.ts";
+import { stormMs } from "./outage-theme.ts";
+import type { SeedResult } from "./result.ts";
+import type { RunParts } from "./run-parts.ts";
+import { Stage } from "./stage.ts";
 
 /** Milliseconds without faults at the start, while the cluster forms. */
 const FORMATION_MS = 1_500;

@@ -1,4 +1,4 @@
-import type { SeedResult } from "./result.js";
+import type { SeedResult } from "./result.ts";
 
 /** The combined results of many runs. */
 export class Summary {

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { faultKinds } from "./fault-kinds.js";
-import { drawOptions } from "./options.js";
-import { ThemeFloors } from "./theme-floors.js";
+import { faultKinds } from "./fault-kinds.ts";
+import { drawOptions } from "./options.ts";
+import { ThemeFloors } from "./theme-floors.ts";
 
 const everyFault = Object.fromEntries(
   [...faultKinds, "messageLoss", "messageDuplication", "messageReordering", "messageReplay"].map((kind) => [

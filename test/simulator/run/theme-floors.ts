@@ -1,6 +1,6 @@
-import { faultKinds } from "./fault-kinds.js";
-import type { SeedResult } from "./result.js";
-import type { Theme } from "./themes.js";
+import { faultKinds } from "./fault-kinds.ts";
+import type { SeedResult } from "./result.ts";
+import type { Theme } from "./themes.ts";
 
 /** Minimum average activity per seed for each theme. A theme with less activity is inconclusive. */
 const floorsPerSeed: Readonly<Record<"operationsOk" | "elections", number>> = {

@@ -1,16 +1,16 @@
-import type { Random } from "../world/random.js";
-import { productionBounds } from "./bound-tables.js";
-import { clones } from "./clones-theme.js";
-import { etcdClients } from "./etcd-theme.js";
-import { expiry } from "./expiry-theme.js";
-import type { SimulationOptions, WorkloadKind } from "./options.js";
-import { outages } from "./outage-theme.js";
-import { brokenQueues, contended, sharedWork, usersAndRights } from "./recipe-themes.js";
-import { drawBounds, drawReaderBounds } from "./server-bounds.js";
-import type { Theme } from "./theme-kinds.js";
-import { allNewest } from "./versions.js";
+import type { Random } from "../world/random.ts";
+import { productionBounds } from "./bound-tables.ts";
+import { clones } from "./clones-theme.ts";
+import { etcdClients } from "./etcd-theme.ts";
+import { expiry } from "./expiry-theme.ts";
+import type { SimulationOptions, WorkloadKind } from "./options.ts";
+import { outages } from "./outage-theme.ts";
+import { brokenQueues, contended, sharedWork, usersAndRights } from "./recipe-themes.ts";
+import { drawBounds, drawReaderBounds } from "./server-bounds.ts";
+import type { Theme } from "./theme-kinds.ts";
+import { allNewest } from "./versions.ts";
 
-export type { Theme } from "./theme-kinds.js";
+export type { Theme } from "./theme-kinds.ts";
 
 /** Relative frequency of each theme; "rights", "largeValues", "expiry" and "etcd" are drawn separately. */
 const shares: readonly (readonly [Theme, number])[] = [

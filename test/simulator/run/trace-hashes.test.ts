@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { TraceHashes } from "./trace-hashes.js";
+import { TraceHashes } from "./trace-hashes.ts";
 
 it("trace hashes are listed in seed order, keeping the first hash of a repeated seed", () => {
   const hashes = new TraceHashes();

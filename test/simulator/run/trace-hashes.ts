@@ -1,4 +1,4 @@
-import type { SeedResult } from "./result.js";
+import type { SeedResult } from "./result.ts";
 
 /**
  * Collects each run's trace hash. Equal hashes mean that two runs, or two versions of the code, behaved

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { drawOptions } from "./options.js";
-import { UnusedOptions } from "./unused-options.js";
+import { drawOptions } from "./options.ts";
+import { UnusedOptions } from "./unused-options.ts";
 
 it("reports simulation options that never varied, and faults or workloads that never occurred", () => {
   const unused = new UnusedOptions();

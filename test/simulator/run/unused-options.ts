@@ -1,7 +1,7 @@
-import { faultKinds } from "./fault-kinds.js";
-import type { SimulationOptions } from "./options.js";
-import { allThemes } from "./theme-kinds.js";
-import { allWorkloads } from "./workload-kinds.js";
+import { faultKinds } from "./fault-kinds.ts";
+import type { SimulationOptions } from "./options.ts";
+import { allThemes } from "./theme-kinds.ts";
+import { allWorkloads } from "./workload-kinds.ts";
 
 /** Options that are the same in every run, on purpose. */
 const constant: ReadonlySet<string> = new Set(["heartbeatMs", "livenessMs"]);

@@ -1,9 +1,9 @@
 import { parentPort } from "node:worker_threads";
-import { HistoryRun } from "../history/history-run.js";
-import { setClientBounds } from "./client-bounds.js";
-import { drawOptions, type Overrides } from "./options.js";
-import type { SeedResult } from "./result.js";
-import { Simulation } from "./simulation.js";
+import { HistoryRun } from "../history/history-run.ts";
+import { setClientBounds } from "./client-bounds.ts";
+import { drawOptions, type Overrides } from "./options.ts";
+import type { SeedResult } from "./result.ts";
+import { Simulation } from "./simulation.ts";
 
 // Clients warn of every move to a new history, which the runs cause on purpose.
 const emitWarning = process.emitWarning;

@@ -1,6 +1,6 @@
-import { LEADER_PRIORITY_USUAL } from "../../../server/src/options/server-options.js";
-import { productionBounds } from "../run/bound-tables.js";
-import { drawOptions, type Overrides, type SimulationOptions } from "../run/options.js";
+import { LEADER_PRIORITY_USUAL } from "../../../server/src/options/server-options.ts";
+import { productionBounds } from "../run/bound-tables.ts";
+import { drawOptions, type Overrides, type SimulationOptions } from "../run/options.ts";
 
 /** A script starts with the product's defaults on a fast network, and has only the faults that it causes. */
 const defaults: Overrides = {

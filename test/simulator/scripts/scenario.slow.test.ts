@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { scenario } from "./scenario.js";
+import { scenario } from "./scenario.ts";
 
 async function failover({ cluster, connect }) {
   const client = await connect();

@@ -1,7 +1,7 @@
 import { pathToFileURL } from "node:url";
-import { bundleSimulation, withBundleFolder } from "../build/bundle.js";
-import type { Overrides } from "../run/options.js";
-import type * as ScriptRun from "./script-run.js";
+import { bundleSimulation, withBundleFolder } from "../build/bundle.ts";
+import type { Overrides } from "../run/options.ts";
+import type * as ScriptRun from "./script-run.ts";
 
 let bundle: Promise<typeof ScriptRun> | undefined;
 

@@ -1,6 +1,6 @@
 import { setImmediate as inRealTurn } from "node:timers";
-import type { Stage } from "../run/stage.js";
-import type { Process } from "../world/process.js";
+import type { Stage } from "../run/stage.ts";
+import type { Process } from "../world/process.ts";
 
 /** Simulated milliseconds after which a script counts as stuck. */
 const SCRIPT_MS_MAX = 600_000;

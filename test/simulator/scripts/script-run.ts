@@ -1,16 +1,16 @@
-import { type ConnectOptions, connect } from "@quorate/sdk";
-import { BareWatch } from "../../cluster/bare-watch.js";
-import { endpointsOn, type Path } from "../network/paths.js";
-import type { ClientProxy } from "../network/proxy.js";
-import { setClientBounds } from "../run/client-bounds.js";
-import type { Overrides } from "../run/options.js";
-import { Stage } from "../run/stage.js";
-import { Process } from "../world/process.js";
-import { scriptOptions } from "./options.js";
-import { ScriptClock } from "./script-clock.js";
-import { type ScriptedClient, scriptedClient } from "./scripted-client.js";
-import { CLIENTS, ScriptedCluster } from "./scripted-cluster.js";
-import { countTraffic, type Traffic } from "./traffic.js";
+import { type ConnectOptions, connect } from "#sdk";
+import { BareWatch } from "../../cluster/bare-watch.ts";
+import { endpointsOn, type Path } from "../network/paths.ts";
+import type { ClientProxy } from "../network/proxy.ts";
+import { setClientBounds } from "../run/client-bounds.ts";
+import type { Overrides } from "../run/options.ts";
+import { Stage } from "../run/stage.ts";
+import { Process } from "../world/process.ts";
+import { scriptOptions } from "./options.ts";
+import { ScriptClock } from "./script-clock.ts";
+import { type ScriptedClient, scriptedClient } from "./scripted-client.ts";
+import { CLIENTS, ScriptedCluster } from "./scripted-cluster.ts";
+import { countTraffic, type Traffic } from "./traffic.ts";
 
 /** Number of trace events that are added to a failure. */
 const TRACED_EVENTS = 40;

@@ -1,6 +1,6 @@
-import type { Quorate, WatchEvent, WatchOptions } from "@quorate/sdk";
-import type { Process } from "../world/process.js";
-import type { Remote, ScriptClock } from "./script-clock.js";
+import type { Quorate, WatchEvent, WatchOptions } from "#sdk";
+import type { Process } from "../world/process.ts";
+import type { Remote, ScriptClock } from "./script-clock.ts";
 
 /** What a watch has reported so far. */
 export interface Observed {

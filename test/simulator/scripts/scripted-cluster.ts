@@ -1,10 +1,10 @@
-import { connect, type NodeStatus } from "@quorate/sdk";
-import { clientAddress, type SimulatedNode } from "../cluster/simulated-node.js";
-import "../faults/lag.js";
-import { between } from "../faults/links.js";
-import type { Stage } from "../run/stage.js";
-import { Process } from "../world/process.js";
-import type { ScriptClock } from "./script-clock.js";
+import { connect, type NodeStatus } from "#sdk";
+import { clientAddress, type SimulatedNode } from "../cluster/simulated-node.ts";
+import "../faults/lag.ts";
+import { between } from "../faults/links.ts";
+import type { Stage } from "../run/stage.ts";
+import { Process } from "../world/process.ts";
+import type { ScriptClock } from "./script-clock.ts";
 
 /** The host of all clients and their proxy, for `cut`. */
 export const CLIENTS = "clients";

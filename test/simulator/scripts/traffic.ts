@@ -1,5 +1,5 @@
-import type { SessionRequest } from "@quorate/proto";
-import type { Network } from "../network/network.js";
+import type { SessionRequest } from "#proto";
+import type { Network } from "../network/network.ts";
 
 /** What the nodes have received from clients. */
 export interface Traffic {

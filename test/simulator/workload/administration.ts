@@ -1,6 +1,6 @@
-import { connect, MembershipRefused, type Quorate, QuorateError } from "@quorate/sdk";
-import type { SimulationOptions } from "../run/options.js";
-import { currentProcess } from "../world/world.js";
+import { connect, MembershipRefused, type Quorate, QuorateError } from "#sdk";
+import type { SimulationOptions } from "../run/options.ts";
+import { currentProcess } from "../world/world.ts";
 
 /** An administrative task. Each program runs one task at a time. */
 export type Task =

@@ -1,4 +1,4 @@
-import type { ClientContext } from "./client.js";
+import type { ClientContext } from "./client.ts";
 
 /** Reads and puts in one burst: enough to exceed a server's reduced queue limits. */
 const BURST_OPERATIONS = 12;

@@ -1,8 +1,8 @@
-import { QuorateError, SpaceExceeded, Unavailable } from "@quorate/sdk";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { ClientEvent } from "../observation.js";
-import { setCurrentWorld, World } from "../world/world.js";
-import { ClosingCalls, type ClosingClient } from "./closing-calls.js";
+import { QuorateError, SpaceExceeded, Unavailable } from "#sdk";
+import type { ClientEvent } from "../observation.ts";
+import { setCurrentWorld, World } from "../world/world.ts";
+import { ClosingCalls, type ClosingClient } from "./closing-calls.ts";
 
 describe("the final liveness calls to a member", () => {
   beforeEach(() => setCurrentWorld(new World()));

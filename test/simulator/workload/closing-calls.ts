@@ -1,8 +1,8 @@
-import { connect, type Quorate, QuorateError } from "@quorate/sdk";
-import type { ClientEvent } from "../observation.js";
-import { currentWorld } from "../world/world.js";
-import { onAbort } from "./abort-signal.js";
-import { Recorder, type RunIds } from "./recorder.js";
+import { connect, type Quorate, QuorateError } from "#sdk";
+import type { ClientEvent } from "../observation.ts";
+import { currentWorld } from "../world/world.ts";
+import { onAbort } from "./abort-signal.ts";
+import { Recorder, type RunIds } from "./recorder.ts";
 
 /**
  * Milliseconds within which a settled cluster serves a new client: longer than an election and its retries.

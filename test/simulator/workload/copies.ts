@@ -1,5 +1,5 @@
-import type { Config, Quorate } from "@quorate/sdk";
-import type { ClientContext } from "./client.js";
+import type { Config, Quorate } from "#sdk";
+import type { ClientContext } from "./client.ts";
 
 /** The cached subtree, which other workloads write to constantly. */
 const copiedPath = "/r";

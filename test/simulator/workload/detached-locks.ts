@@ -1,8 +1,8 @@
-import { type DetachedLock, QuorateError } from "@quorate/sdk";
-import { contenderValue } from "../invariants/queue-entries.js";
-import { currentWorld } from "../world/world.js";
-import type { ClientContext } from "./client.js";
-import { fencedPut, lockPaths, unbrokenLockPath } from "./locks.js";
+import { type DetachedLock, QuorateError } from "#sdk";
+import { contenderValue } from "../invariants/queue-entries.ts";
+import { currentWorld } from "../world/world.ts";
+import type { ClientContext } from "./client.ts";
+import { fencedPut, lockPaths, unbrokenLockPath } from "./locks.ts";
 
 const TTL_MS = 1_500;
 /** How long after the start of its last acquisition or renewal a lock must be held, however clocks drift. */

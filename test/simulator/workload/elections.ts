@@ -1,9 +1,9 @@
-import { type Leadership, QuorateError } from "@quorate/sdk";
-import { contenderValue } from "../invariants/queue-entries.js";
-import { currentWorld } from "../world/world.js";
-import { onAbort } from "./abort-signal.js";
-import type { ClientContext } from "./client.js";
-import { fencedPut } from "./locks.js";
+import { type Leadership, QuorateError } from "#sdk";
+import { contenderValue } from "../invariants/queue-entries.ts";
+import { currentWorld } from "../world/world.ts";
+import { onAbort } from "./abort-signal.ts";
+import type { ClientContext } from "./client.ts";
+import { fencedPut } from "./locks.ts";
 
 /** The key of the election. */
 export const electionPath = "/e/a";

@@ -1,7 +1,7 @@
-import { compare, InvalidArgument, op } from "@quorate/sdk";
-import { EXPIRING_SUFFIX } from "../invariants/expiring-keys.js";
-import { type ClientContext, sessionRunner } from "./client.js";
-import { sendKeepalive } from "./shared-keepalives.js";
+import { compare, InvalidArgument, op } from "#sdk";
+import { EXPIRING_SUFFIX } from "../invariants/expiring-keys.ts";
+import { type ClientContext, sessionRunner } from "./client.ts";
+import { sendKeepalive } from "./shared-keepalives.ts";
 
 /** Below a path that the `watches` workload watches. */
 const FOLDER = "/s/expiring";

@@ -1,8 +1,8 @@
-import { jobRecordPath } from "@quorate/common/recipes/job-record";
-import type { Quorate } from "@quorate/sdk";
-import { currentProcess } from "../world/world.js";
-import { type LastingSurroundings, untilOpen } from "./lasting-client.js";
-import type { Recorder } from "./recorder.js";
+import { jobRecordPath } from "#common/recipes/job-record";
+import type { Quorate } from "#sdk";
+import { currentProcess } from "../world/world.ts";
+import { type LastingSurroundings, untilOpen } from "./lasting-client.ts";
+import type { Recorder } from "./recorder.ts";
 
 /** Path of a job that every client schedules, but that only one client runs. */
 export const jobPath = "/j/report";

@@ -1,7 +1,7 @@
-import { connect, type Quorate, type StateChange } from "@quorate/sdk";
-import { onAbort } from "./abort-signal.js";
-import type { ProbePlan } from "./probe-plan.js";
-import type { Recorder } from "./recorder.js";
+import { connect, type Quorate, type StateChange } from "#sdk";
+import { onAbort } from "./abort-signal.ts";
+import type { ProbePlan } from "./probe-plan.ts";
+import type { Recorder } from "./recorder.ts";
 
 /** The context of a workload that runs for the lifetime of its process, across sessions. */
 export interface LastingSurroundings {

@@ -1,8 +1,8 @@
-import { Closed } from "@quorate/sdk";
-import { currentWorld } from "../world/world.js";
-import { onAbort } from "./abort-signal.js";
-import { type ClientContext, sessionRunner } from "./client.js";
-import { SharedKeepalives } from "./shared-keepalives.js";
+import { Closed } from "#sdk";
+import { currentWorld } from "../world/world.ts";
+import { onAbort } from "./abort-signal.ts";
+import { type ClientContext, sessionRunner } from "./client.ts";
+import { SharedKeepalives } from "./shared-keepalives.ts";
 
 /**
  * Probability of renewing several leases in one batched keepalive, instead of letting the SDK renew a single

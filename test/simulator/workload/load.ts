@@ -1,5 +1,5 @@
-import { connect, type Quorate } from "@quorate/sdk";
-import type { ClientContext } from "./client.js";
+import { connect, type Quorate } from "#sdk";
+import type { ClientContext } from "./client.ts";
 
 /** Mean interval between a client's puts to one node, short enough for several per heartbeat. */
 const PUT_PAUSE_MS = 20;

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it, type MockInstance, vi } from "vitest";
-import { type CommandBody, type Result, StateMachine } from "../../../server/src/state-machine/index.js";
-import { OrderedCursor, OrderedKeys } from "../../../server/src/state-machine/keys/ordered-keys.js";
+import { type CommandBody, type Result, StateMachine } from "../../../server/src/state-machine/index.ts";
+import { OrderedCursor, OrderedKeys } from "../../../server/src/state-machine/keys/ordered-keys.ts";
 
 let machine: StateMachine;
 let steps: MockInstance;

@@ -1,7 +1,7 @@
-import { type Ownership, op, QuorateError } from "@quorate/sdk";
-import { contenderValue } from "../invariants/queue-entries.js";
-import { onAbort } from "./abort-signal.js";
-import type { ClientContext } from "./client.js";
+import { type Ownership, op, QuorateError } from "#sdk";
+import { contenderValue } from "../invariants/queue-entries.ts";
+import { onAbort } from "./abort-signal.ts";
+import type { ClientContext } from "./client.ts";
 
 /**
  * Few locks, so that clients contend. The second is nested in the first, and its keys sort before the first

@@ -1,7 +1,7 @@
-import type { Message, MessageQueue } from "@quorate/sdk";
-import { currentProcess } from "../world/world.js";
-import { type LastingSurroundings, untilOpen } from "./lasting-client.js";
-import type { Recorder } from "./recorder.js";
+import type { Message, MessageQueue } from "#sdk";
+import { currentProcess } from "../world/world.ts";
+import { type LastingSurroundings, untilOpen } from "./lasting-client.ts";
+import type { Recorder } from "./recorder.ts";
 
 /** The queue that all clients send to and receive from. */
 export const queuePath = "/m/orders";

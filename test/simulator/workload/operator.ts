@@ -1,6 +1,6 @@
-import { connect, type Quorate, QuorateError, type Right, type RoleRule } from "@quorate/sdk";
-import { currentProcess } from "../world/world.js";
-import { registerPaths } from "./registers.js";
+import { connect, type Quorate, QuorateError, type Right, type RoleRule } from "#sdk";
+import { currentProcess } from "../world/world.ts";
+import { registerPaths } from "./registers.ts";
 
 /** The users that clients log in as. Each has a register named after it, such as "/r/a" for user "a". */
 const users = ["a", "b", "c"] as const;

@@ -1,5 +1,5 @@
-import type { Process } from "../world/process.js";
-import { currentProcess, currentWorld } from "../world/world.js";
+import type { Process } from "../world/process.ts";
+import { currentProcess, currentWorld } from "../world/world.ts";
 
 /** Runs `work` in another process, and settles in the current one. */
 export function inProcess<Result>(process: Process, work: () => Promise<Result>): Promise<Result> {

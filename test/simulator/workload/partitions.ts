@@ -1,6 +1,6 @@
-import type { Partition, PartitionWorker } from "@quorate/sdk";
-import { currentProcess } from "../world/world.js";
-import { type LastingSurroundings, untilOpen } from "./lasting-client.js";
+import type { Partition, PartitionWorker } from "#sdk";
+import { currentProcess } from "../world/world.ts";
+import { type LastingSurroundings, untilOpen } from "./lasting-client.ts";
 
 /** The group of workers that clients join, and the number of partitions that they share. */
 export const groupPath = "/p/orders";

@@ -1,8 +1,8 @@
-import { op } from "@quorate/sdk";
-import { EXPIRING_SUFFIX } from "../invariants/expiring-keys.js";
-import { CALL_PREFIX } from "../invariants/write-order.js";
-import type { ClientContext } from "./client.js";
-import { expiringPutFailed } from "./expiring-keys.js";
+import { op } from "#sdk";
+import { EXPIRING_SUFFIX } from "../invariants/expiring-keys.ts";
+import { CALL_PREFIX } from "../invariants/write-order.ts";
+import type { ClientContext } from "./client.ts";
+import { expiringPutFailed } from "./expiring-keys.ts";
 
 const WRITES_PER_BURST = 10;
 /** Fraction of writes that time out almost immediately, and so are abandoned in flight. */

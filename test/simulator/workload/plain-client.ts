@@ -1,4 +1,4 @@
-import { connect, QuorateError } from "@quorate/sdk";
+import { connect, QuorateError } from "#sdk";
 
 /** Milliseconds within which the client discovers the members, which it requests with its first call. */
 const LEARNED_MS = 2_000;

@@ -1,5 +1,5 @@
-import { hasSharedAddress, type Path, paths } from "../network/paths.js";
-import type { Random } from "../world/random.js";
+import { hasSharedAddress, type Path, paths } from "../network/paths.ts";
+import type { Random } from "../world/random.ts";
 
 /** What a probe can do. A probe with no other activity has `none`. */
 export const activities = [

@@ -1,7 +1,7 @@
-import { QuorateError, type QuorateErrorCode } from "@quorate/sdk";
-import type { WaitTerms } from "../observation.js";
-import { currentProcess } from "../world/world.js";
-import type { Recorder } from "./recorder.js";
+import { QuorateError, type QuorateErrorCode } from "#sdk";
+import type { WaitTerms } from "../observation.ts";
+import { currentProcess } from "../world/world.ts";
+import type { Recorder } from "./recorder.ts";
 
 /** Milliseconds between two checks whether the client must stop. */
 const POLL_INTERVAL_MS = 250;

@@ -1,13 +1,13 @@
-import { connect, type Quorate, QuorateError, type StateChange } from "@quorate/sdk";
-import { isTransient } from "../../../sdk/src/errors/classification.js";
-import { SessionStream } from "../../../sdk/src/session/session-stream.js";
-import { before } from "../method-observer.js";
-import { endpointsOn, hasSharedAddress } from "../network/paths.js";
-import { currentProcess } from "../world/world.js";
-import { onAbort } from "./abort-signal.js";
-import type { LastingSurroundings } from "./lasting-client.js";
-import { type Activity, additionOf, type ProbePlan } from "./probe-plan.js";
-import { ProbeWaits } from "./probe-waits.js";
+import { connect, type Quorate, QuorateError, type StateChange } from "#sdk";
+import { isTransient } from "../../../sdk/src/errors/classification.ts";
+import { SessionStream } from "../../../sdk/src/session/session-stream.ts";
+import { before } from "../method-observer.ts";
+import { endpointsOn, hasSharedAddress } from "../network/paths.ts";
+import { currentProcess } from "../world/world.ts";
+import { onAbort } from "./abort-signal.ts";
+import type { LastingSurroundings } from "./lasting-client.ts";
+import { type Activity, additionOf, type ProbePlan } from "./probe-plan.ts";
+import { ProbeWaits } from "./probe-waits.ts";
 
 /** Mean pauses between a probe's calls, in milliseconds. After a long one, a fault finds the client idle. */
 const THINK_MS = [400, 1_000, 3_000] as const;

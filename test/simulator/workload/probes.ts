@@ -1,15 +1,15 @@
-import { connect, type Quorate } from "@quorate/sdk";
-import { EndpointPool } from "../../../sdk/src/endpoints/endpoint-pool.js";
-import { before } from "../method-observer.js";
-import { currentNetwork } from "../network/ambient.js";
-import { Footprint } from "../world/footprint.js";
-import { Process } from "../world/process.js";
-import { currentProcess, currentWorld } from "../world/world.js";
-import type { LastingSurroundings } from "./lasting-client.js";
-import { inProcess } from "./other-process.js";
-import { type Partner, Probe } from "./probe.js";
-import { drawProbe, PROBES, type ProbePlan, quietProbes } from "./probe-plan.js";
-import { ProbeWaits } from "./probe-waits.js";
+import { connect, type Quorate } from "#sdk";
+import { EndpointPool } from "../../../sdk/src/endpoints/endpoint-pool.ts";
+import { before } from "../method-observer.ts";
+import { currentNetwork } from "../network/ambient.ts";
+import { Footprint } from "../world/footprint.ts";
+import { Process } from "../world/process.ts";
+import { currentProcess, currentWorld } from "../world/world.ts";
+import type { LastingSurroundings } from "./lasting-client.ts";
+import { inProcess } from "./other-process.ts";
+import { type Partner, Probe } from "./probe.ts";
+import { drawProbe, PROBES, type ProbePlan, quietProbes } from "./probe-plan.ts";
+import { ProbeWaits } from "./probe-waits.ts";
 
 /** Mean milliseconds between the writes of one session of a fleet. */
 const FLEET_THINK_MS = 4_000;

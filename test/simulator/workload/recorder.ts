@@ -4,9 +4,9 @@ import {
   type MutationResult,
   OutcomeUnknown,
   QuorateError,
-} from "@quorate/sdk";
-import type { Answer, Call, ClientEvent } from "../observation.js";
-import { currentWorld } from "../world/world.js";
+} from "#sdk";
+import type { Answer, Call, ClientEvent } from "../observation.ts";
+import { currentWorld } from "../world/world.ts";
 
 /** Counters for ids that are unique in a run. */
 export interface RunIds {

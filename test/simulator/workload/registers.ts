@@ -1,5 +1,5 @@
-import { compare, op, type ReadOptions } from "@quorate/sdk";
-import type { ClientContext } from "./client.js";
+import { compare, op, type ReadOptions } from "#sdk";
+import type { ClientContext } from "./client.ts";
 
 /** The register paths. There are only a few, to create contention. */
 export const registerPaths = ["/r/a", "/r/b", "/r/c"] as const;

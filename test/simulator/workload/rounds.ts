@@ -1,4 +1,4 @@
-import type { ClientContext } from "./client.js";
+import type { ClientContext } from "./client.ts";
 
 /** The barrier's key, and its number of parties, which is less than the number of clients. */
 export const barrierPath = "/p/a";

@@ -1,8 +1,8 @@
-import { type Lock, QuorateError } from "@quorate/sdk";
-import { contenderValue } from "../invariants/queue-entries.js";
-import { onAbort } from "./abort-signal.js";
-import type { ClientContext } from "./client.js";
-import { fencedPut, lockPaths, unbrokenLockPath } from "./locks.js";
+import { type Lock, QuorateError } from "#sdk";
+import { contenderValue } from "../invariants/queue-entries.ts";
+import { onAbort } from "./abort-signal.ts";
+import type { ClientContext } from "./client.ts";
+import { fencedPut, lockPaths, unbrokenLockPath } from "./locks.ts";
 
 /** Chance that the work ignores its signal and outlasts `holdMaxMs`. */
 const HANGS_CHANCE = 0.2;

@@ -1,5 +1,5 @@
-import { QuorateError } from "@quorate/sdk";
-import type { ClientContext } from "./client.js";
+import { QuorateError } from "#sdk";
+import type { ClientContext } from "./client.ts";
 
 /** Possible timeouts, in milliseconds, after which the watch fails if no node serves it. */
 const UNSERVED_MS = [1_000, 3_000, 6_000] as const;

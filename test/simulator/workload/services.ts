@@ -1,7 +1,7 @@
-import type { Quorate, Registration } from "@quorate/sdk";
-import { currentProcess } from "../world/world.js";
-import { type LastingSurroundings, openLasting } from "./lasting-client.js";
-import type { Recorder } from "./recorder.js";
+import type { Quorate, Registration } from "#sdk";
+import { currentProcess } from "../world/world.ts";
+import { type LastingSurroundings, openLasting } from "./lasting-client.ts";
+import type { Recorder } from "./recorder.ts";
 
 /** The service whose instances the clients register. */
 export const servicePath = "/d/orders";

@@ -1,8 +1,8 @@
-import type { OperationRunner } from "../../../sdk/src/calls/operation.js";
-import { Closed } from "../../../sdk/src/errors/quorate-error.js";
-import { LeaseClock } from "../../../sdk/src/lease/lease-clock.js";
-import { currentWorld } from "../world/world.js";
-import type { ClientContext } from "./client.js";
+import type { OperationRunner } from "../../../sdk/src/calls/operation.ts";
+import { Closed } from "../../../sdk/src/errors/quorate-error.ts";
+import { LeaseClock } from "../../../sdk/src/lease/lease-clock.ts";
+import { currentWorld } from "../world/world.ts";
+import type { ClientContext } from "./client.ts";
 
 /** Keepalive intervals as fractions of the shortest TTL, ranging from the default to just before expiry. */
 const cadences = [1 / 3, 0.6, 0.85];

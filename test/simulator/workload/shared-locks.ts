@@ -1,5 +1,5 @@
-import { type Lock, type Ownership, type Permit, QuorateError, type WebLock } from "@quorate/sdk";
-import type { ClientContext } from "./client.js";
+import { type Lock, type Ownership, type Permit, QuorateError, type WebLock } from "#sdk";
+import type { ClientContext } from "./client.ts";
 
 /** The read-write lock under which clients read and write. */
 export const readWriteLockPath = "/w/a";

@@ -1,4 +1,4 @@
-import type { ClientContext } from "./client.js";
+import type { ClientContext } from "./client.ts";
 
 export const stringPaths = ["/s/a", "/s/b"] as const;
 

@@ -1,5 +1,5 @@
-import { QuorateError, type Transaction } from "@quorate/sdk";
-import type { ClientContext } from "./client.js";
+import { QuorateError, type Transaction } from "#sdk";
+import type { ClientContext } from "./client.ts";
 
 /** Accounts between which clients transfer money. Overdrafts are allowed, and the total is always 0. */
 export const accounts = ["/x/a", "/x/b", "/x/c"] as const;

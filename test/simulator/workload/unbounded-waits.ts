@@ -1,8 +1,8 @@
-import { QuorateError } from "@quorate/sdk";
-import { contenderValue } from "../invariants/queue-entries.js";
-import { onAbort } from "./abort-signal.js";
-import type { ClientContext } from "./client.js";
-import { lockPaths } from "./locks.js";
+import { QuorateError } from "#sdk";
+import { contenderValue } from "../invariants/queue-entries.ts";
+import { onAbort } from "./abort-signal.ts";
+import type { ClientContext } from "./client.ts";
+import { lockPaths } from "./locks.ts";
 
 /** Interval at which a client checks whether to start a new wait. */
 const POLL_MS = 200;

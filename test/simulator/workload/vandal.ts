@@ -1,8 +1,8 @@
-import { sequentialKey } from "../../../server/src/state-machine/index.js";
-import { isByHand } from "../invariants/queue-entries.js";
-import type { ClientContext } from "./client.js";
-import { electionPath } from "./elections.js";
-import { lockPaths } from "./locks.js";
+import { sequentialKey } from "../../../server/src/state-machine/index.ts";
+import { isByHand } from "../invariants/queue-entries.ts";
+import type { ClientContext } from "./client.ts";
+import { electionPath } from "./elections.ts";
+import { lockPaths } from "./locks.ts";
 
 /** An entry of a queue. */
 interface Found {

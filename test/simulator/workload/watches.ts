@@ -1,5 +1,5 @@
-import { Compacted, QuorateError, type Watch, type WatchEvent, type WatchProgress } from "@quorate/sdk";
-import type { ClientContext } from "./client.js";
+import { Compacted, QuorateError, type Watch, type WatchEvent, type WatchProgress } from "#sdk";
+import type { ClientContext } from "./client.ts";
 
 const watched = [
   { path: "/r", recursive: true },

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { interleaved, type Waiting } from "./backlog.js";
-import { Process } from "./process.js";
-import { Random } from "./random.js";
-import { World } from "./world.js";
+import { interleaved, type Waiting } from "./backlog.ts";
+import { Process } from "./process.ts";
+import { Random } from "./random.ts";
+import { World } from "./world.ts";
 
 const lanes = [undefined, {}, {}] as const;
 

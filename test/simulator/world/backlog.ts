@@ -1,4 +1,4 @@
-import type { Random } from "./random.js";
+import type { Random } from "./random.ts";
 
 /** An event that became due while its process was blocked. */
 export interface Waiting {

@@ -1,4 +1,4 @@
-import { currentProcess, currentWorld } from "./world.js";
+import { currentProcess, currentWorld } from "./world.ts";
 
 /** Milliseconds of CPU time, as measured during reconnect storms on an AMD EPYC, under Node.js 20. */
 const COSTS_MS = {

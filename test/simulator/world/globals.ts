@@ -1,5 +1,5 @@
-import type { Footprint, Handle } from "./footprint.js";
-import { type Cancellable, currentProcess, currentWorld } from "./world.js";
+import type { Footprint, Handle } from "./footprint.ts";
+import { type Cancellable, currentProcess, currentWorld } from "./world.ts";
 
 // Replaces Node's globals in server, SDK and workload code, so that they use the current simulated process's
 // clock and random source.

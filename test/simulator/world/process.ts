@@ -1,6 +1,6 @@
-import type { Waiting } from "./backlog.js";
-import type { Footprint } from "./footprint.js";
-import type { Random } from "./random.js";
+import type { Waiting } from "./backlog.ts";
+import type { Footprint } from "./footprint.ts";
+import type { Random } from "./random.ts";
 
 /** Salt for a fork of a process's random source; must be unique. */
 const BACKLOG_SALT = 11;

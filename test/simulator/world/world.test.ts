@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { Process } from "./process.js";
-import { Random } from "./random.js";
-import { World } from "./world.js";
+import { Process } from "./process.ts";
+import { Random } from "./random.ts";
+import { World } from "./world.ts";
 
 it("events delayed by the disk run before later events, even across a pause", () => {
   const world = new World();

@@ -1,7 +1,7 @@
-import { interleaved } from "./backlog.js";
-import { EventQueue, type Scheduled } from "./event-queue.js";
-import type { Process } from "./process.js";
-import { Trace } from "./trace.js";
+import { interleaved } from "./backlog.ts";
+import { EventQueue, type Scheduled } from "./event-queue.ts";
+import type { Process } from "./process.ts";
+import { Trace } from "./trace.ts";
 
 interface WorldEvent extends Scheduled {
   readonly process: Process | undefined;

@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from "node:util";
-import { shellWord } from "@quorate/common/shell-word";
-import type { Quorate, RoleRule } from "@quorate/sdk";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { flagsOf } from "./role.js";
+import { shellWord } from "#common/shell-word";
+import type { Quorate, RoleRule } from "#sdk";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import { flagsOf } from "./role.ts";
 
 /**
  * Creates a role with these rules, and a user with that role, both named `name`. Either may already exist

@@ -1,13 +1,13 @@
-import { rightNames, ruleText } from "@quorate/common/rule-text";
-import { withClient } from "../../client/client.js";
-import { type CommandGroup, defineCommand } from "../../command.js";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { fieldLines } from "../../output/table.js";
-import { loadRepair } from "../../server-main.js";
-import { dataDirectoryAt } from "../repair/node-folder.js";
-import { translateErrors } from "../repair/server-errors.js";
-import { randomToken } from "./random-token.js";
+import { rightNames, ruleText } from "#common/rule-text";
+import { withClient } from "../../client/client.ts";
+import { type CommandGroup, defineCommand } from "../../command.ts";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import { fieldLines } from "../../output/table.ts";
+import { loadRepair } from "../../server-main.ts";
+import { dataDirectoryAt } from "../repair/node-folder.ts";
+import { translateErrors } from "../repair/server-errors.ts";
+import { randomToken } from "./random-token.ts";
 
 const single = { session: "none" } as const;
 

@@ -1,19 +1,19 @@
 import { join } from "node:path";
-import { certificatesOf } from "@quorate/common/certificate-expiry";
-import { shellWord } from "@quorate/common/shell-word";
-import type { RoleRule, TlsOptions } from "@quorate/sdk";
-import { withoutSlash } from "../../arguments/option.js";
-import { withClient } from "../../client/client.js";
-import { resolveConnection } from "../../client/reserved.js";
-import { defineCommand } from "../../command.js";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { ignoreSecret } from "../../files/git-ignore.js";
-import { fillNewFolders, writePrivateFile } from "../../files/new-folders.js";
-import { ensureAccount } from "./application-account.js";
-import { type ApplicationTls, connectCall } from "./connect-call.js";
-import { subtreeWarning } from "./rules.js";
-import { readTokenTtlMs, tokenOptions } from "./token.js";
+import { certificatesOf } from "#common/certificate-expiry";
+import { shellWord } from "#common/shell-word";
+import type { RoleRule, TlsOptions } from "#sdk";
+import { withoutSlash } from "../../arguments/option.ts";
+import { withClient } from "../../client/client.ts";
+import { resolveConnection } from "../../client/reserved.ts";
+import { defineCommand } from "../../command.ts";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import { ignoreSecret } from "../../files/git-ignore.ts";
+import { fillNewFolders, writePrivateFile } from "../../files/new-folders.ts";
+import { ensureAccount } from "./application-account.ts";
+import { type ApplicationTls, connectCall } from "./connect-call.ts";
+import { subtreeWarning } from "./rules.ts";
+import { readTokenTtlMs, tokenOptions } from "./token.ts";
 
 /** `quorate credentials NAME PATH…`: gives an application a role, a user and a token. */
 export const credentials = defineCommand({

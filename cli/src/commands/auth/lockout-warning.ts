@@ -1,7 +1,7 @@
 import { X509Certificate } from "node:crypto";
-import { shellWord } from "@quorate/common/shell-word";
-import type { Quorate } from "@quorate/sdk";
-import { currentTls, type GlobalOptions } from "../../arguments/global-options.js";
+import { shellWord } from "#common/shell-word";
+import type { Quorate } from "#sdk";
+import { currentTls, type GlobalOptions } from "../../arguments/global-options.ts";
 
 /**
  * Returns a warning if the caller's token and certificate will identify different users once `newUser`

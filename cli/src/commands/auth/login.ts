@@ -1,7 +1,7 @@
-import { parseDurationMs } from "../../arguments/duration.js";
-import { withClient } from "../../client/client.js";
-import { defineCommand } from "../../command.js";
-import { adviseOnPassword, passwordFile, readPassword } from "./password.js";
+import { parseDurationMs } from "../../arguments/duration.ts";
+import { withClient } from "../../client/client.ts";
+import { defineCommand } from "../../command.ts";
+import { adviseOnPassword, passwordFile, readPassword } from "./password.ts";
 
 /** The longest TTL that servers allow, in milliseconds: a day. */
 const TTL_MS_MAX = 24 * 60 * 60 * 1_000;

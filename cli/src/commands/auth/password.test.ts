@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { memoryTerminal } from "../../../test-support/memory-terminal.js";
-import { readPassword } from "./password.js";
+import { memoryTerminal } from "../../../test-support/memory-terminal.ts";
+import { readPassword } from "./password.ts";
 
 it.each([
   ["open sesame\n", "open sesame", false],

@@ -1,9 +1,9 @@
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { hasCode } from "../../errors/has-code.js";
-import { readInputFile } from "../../files/read-input.js";
-import { textIn } from "../../files/text.js";
-import type { Terminal } from "../../terminal.js";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import { hasCode } from "../../errors/has-code.ts";
+import { readInputFile } from "../../files/read-input.ts";
+import { textIn } from "../../files/text.ts";
+import type { Terminal } from "../../terminal.ts";
 
 /**
  * A password given as an argument would be visible to other users of the machine, and stay in the shell's

@@ -1,14 +1,14 @@
-import { isRange } from "@quorate/common/rule-patterns";
-import { rightNames, ruleText } from "@quorate/common/rule-text";
-import { shellWord } from "@quorate/common/shell-word";
-import type { Quorate, RoleRule } from "@quorate/sdk";
-import { withClient } from "../../client/client.js";
-import { type CommandGroup, defineCommand } from "../../command.js";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { reportRemoved } from "../../output/removal-note.js";
-import { tableLines } from "../../output/table.js";
-import { parseRules, patternWarning, ruleSyntax } from "./rules.js";
+import { isRange } from "#common/rule-patterns";
+import { rightNames, ruleText } from "#common/rule-text";
+import { shellWord } from "#common/shell-word";
+import type { Quorate, RoleRule } from "#sdk";
+import { withClient } from "../../client/client.ts";
+import { type CommandGroup, defineCommand } from "../../command.ts";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import { reportRemoved } from "../../output/removal-note.ts";
+import { tableLines } from "../../output/table.ts";
+import { parseRules, patternWarning, ruleSyntax } from "./rules.ts";
 
 const noSession = { session: "none" } as const;
 const name = { describe: "The role's name: any text without control characters", required: true } as const;

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { parseRules, patternWarning, subtreeWarning } from "./rules.js";
+import { parseRules, patternWarning, subtreeWarning } from "./rules.ts";
 
 it("a rule covers the whole subtree if it denies, or if its path ends with a slash", () => {
   expect(parseRules("deny", ["read,watch:/orders", `write:/home/\${user}/`, "list:/"])).toEqual([

@@ -1,8 +1,8 @@
-import { isRange, patternProblem } from "@quorate/common/rule-patterns";
-import { rightNames, ruleText } from "@quorate/common/rule-text";
-import type { Right, RoleRule } from "@quorate/sdk";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
+import { isRange, patternProblem } from "#common/rule-patterns";
+import { rightNames, ruleText } from "#common/rule-text";
+import type { Right, RoleRule } from "#sdk";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
 
 /** The syntax of a rule, in options and tables. */
 export const ruleSyntax =

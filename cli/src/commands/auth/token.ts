@@ -1,11 +1,11 @@
-import { parseDurationMs } from "../../arguments/duration.js";
-import { currentTls } from "../../arguments/global-options.js";
-import type { Options } from "../../arguments/option.js";
-import { withClient } from "../../client/client.js";
-import { type CommandGroup, defineCommand } from "../../command.js";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { tableLines } from "../../output/table.js";
+import { parseDurationMs } from "../../arguments/duration.ts";
+import { currentTls } from "../../arguments/global-options.ts";
+import type { Options } from "../../arguments/option.ts";
+import { withClient } from "../../client/client.ts";
+import { type CommandGroup, defineCommand } from "../../command.ts";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import { tableLines } from "../../output/table.ts";
 
 const single = { session: "none" } as const;
 /** The maximum token TTL, in milliseconds (ten years). */

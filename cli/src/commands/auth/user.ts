@@ -1,13 +1,13 @@
-import { shellWord } from "@quorate/common/shell-word";
-import { wholeNumber } from "../../arguments/whole-number.js";
-import { withClient } from "../../client/client.js";
-import { type CommandGroup, defineCommand } from "../../command.js";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { reportRemoved } from "../../output/removal-note.js";
-import { tableLines } from "../../output/table.js";
-import { lockoutWarning } from "./lockout-warning.js";
-import { adviseOnPassword, passwordFile, readCurrentPassword, readNewPassword } from "./password.js";
+import { shellWord } from "#common/shell-word";
+import { wholeNumber } from "../../arguments/whole-number.ts";
+import { withClient } from "../../client/client.ts";
+import { type CommandGroup, defineCommand } from "../../command.ts";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import { reportRemoved } from "../../output/removal-note.ts";
+import { tableLines } from "../../output/table.ts";
+import { lockoutWarning } from "./lockout-warning.ts";
+import { adviseOnPassword, passwordFile, readCurrentPassword, readNewPassword } from "./password.ts";
 
 const single = { session: "none" } as const;
 const name = { describe: "The user's name: any text without control characters", required: true } as const;

@@ -4,10 +4,10 @@ import { join } from "node:path";
 import { Readable } from "node:stream";
 import { gzipSync } from "node:zlib";
 import { expect, it } from "vitest";
-import { entry } from "../../../test-support/entry.js";
-import { memoryTerminal } from "../../../test-support/memory-terminal.js";
-import { generateBackupLines, openBackup } from "./archive.js";
-import { sourceOf } from "./source.js";
+import { entry } from "../../../test-support/entry.ts";
+import { memoryTerminal } from "../../../test-support/memory-terminal.ts";
+import { generateBackupLines, openBackup } from "./archive.ts";
+import { sourceOf } from "./source.ts";
 
 it("round-trips a backup with Unicode line separators and very long lines", async () => {
   const values = ["a\u2028b\u2029c\u0085d", "\r\n\v\f", "x".repeat(200_000), ""];

@@ -7,16 +7,16 @@ import {
   backupHeader,
   generateHeaderLine,
   parseBackupTrailer,
-} from "@quorate/common/backup/archive";
-import { isSnapshotStart } from "@quorate/common/backup/snapshot-file";
-import type { Entry, LeaseId } from "@quorate/sdk";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { entryJson } from "../../output/entry.js";
-import { isResumedEntry } from "../etcd/resumed-entries.js";
-import { type ExportedKey, exportedRecord, parsedLine } from "../keys/exported-key.js";
-import { HeaderLine } from "./header-line.js";
-import type { BackupSource } from "./source.js";
+} from "#common/backup/archive";
+import { isSnapshotStart } from "#common/backup/snapshot-file";
+import type { Entry, LeaseId } from "#sdk";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import { entryJson } from "../../output/entry.ts";
+import { isResumedEntry } from "../etcd/resumed-entries.ts";
+import { type ExportedKey, exportedRecord, parsedLine } from "../keys/exported-key.ts";
+import { HeaderLine } from "./header-line.ts";
+import type { BackupSource } from "./source.ts";
 
 /**
  * The number of characters hashed and compressed at once. It is large because each zlib call goes through the

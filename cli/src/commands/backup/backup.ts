@@ -1,8 +1,8 @@
-import type { CommandGroup } from "../../command.js";
-import { backupCreate } from "./create.js";
-import { backupExport } from "./export.js";
-import { backupRestore } from "./restore.js";
-import { backupVerify } from "./verify.js";
+import type { CommandGroup } from "../../command.ts";
+import { backupCreate } from "./create.ts";
+import { backupExport } from "./export.ts";
+import { backupRestore } from "./restore.ts";
+import { backupVerify } from "./verify.ts";
 
 /** `quorate backup …`: manages single-file backups of a cluster. */
 export const backup: CommandGroup = {

@@ -1,12 +1,12 @@
-import type { BackupHeader, BackupLease } from "@quorate/common/backup/archive";
-import { administratorsIn, savedAuthRecord } from "@quorate/common/backup/auth-records";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { VALUE_BYTES_MAX } from "../../files/read-input.js";
-import { isKeyName } from "../keys/foreign-names.js";
-import { isLeaseId } from "../lease/lease-id.js";
-import { type OpenBackup, openBackup } from "./archive.js";
-import type { BackupSource } from "./source.js";
+import type { BackupHeader, BackupLease } from "#common/backup/archive";
+import { administratorsIn, savedAuthRecord } from "#common/backup/auth-records";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import { VALUE_BYTES_MAX } from "../../files/read-input.ts";
+import { isKeyName } from "../keys/foreign-names.ts";
+import { isLeaseId } from "../lease/lease-id.ts";
+import { type OpenBackup, openBackup } from "./archive.ts";
+import type { BackupSource } from "./source.ts";
 
 /** A backup that passed the checks, and the number of its keys. */
 export interface CheckedBackup extends Omit<OpenBackup, "keys"> {
@@ -20,7 +20,7 @@ export interface CheckedBackup extends Omit<OpenBackup, "keys"> {
  * @throws CommandFailure when it is truncated or damaged, or holds something that a cluster would reject.
  */
 export async function checkBackup(source: BackupSource): Promise<CheckedBackup> {
-  const { op } = await import("@quorate/sdk");
+  const { op } = await import("#sdk");
   let problem: string | undefined;
   const backup = await openBackup(source, (lease) => {
     if (!isLease(lease)) problem = "a lease is invalid";

@@ -1,12 +1,12 @@
-import type { LeaseId } from "@quorate/sdk";
-import { defineCommand } from "../../command.js";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { historyJson } from "../../output/json.js";
-import { printExport } from "../keys/export-printer.js";
-import { subtreeOf, wholeStore } from "../keys/foreign-names.js";
-import { openBackup } from "./archive.js";
-import { sourceOf } from "./source.js";
+import type { LeaseId } from "#sdk";
+import { defineCommand } from "../../command.ts";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import { historyJson } from "../../output/json.ts";
+import { printExport } from "../keys/export-printer.ts";
+import { subtreeOf, wholeStore } from "../keys/foreign-names.ts";
+import { openBackup } from "./archive.ts";
+import { sourceOf } from "./source.ts";
 
 /** `quorate backup export FILE PATH`: extracts a subtree from a backup, without a cluster. */
 export const backupExport = defineCommand({

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { HeaderLine } from "./header-line.js";
+import { HeaderLine } from "./header-line.ts";
 
 const leases = ["", 'a"}],\\', "b"].map((user, at) => ({ id: at + 1, ttlMs: 9, remainingMs: 5, user }));
 const first = { quorateBackup: 2, created: ',"leases":[', revision: 7, history: null, quotas: [] };

@@ -1,9 +1,4 @@
-import {
-  type BackupHeader,
-  type BackupLease,
-  LEASES_START,
-  parseBackupHeader,
-} from "@quorate/common/backup/archive";
+import { type BackupHeader, type BackupLease, LEASES_START, parseBackupHeader } from "#common/backup/archive";
 
 /** The next object of a list without nested objects, with the comma before it. */
 const NEXT_LEASE = /^,?(\{(?:[^"}]|"(?:[^"\\]|\\.)*")*\})/;

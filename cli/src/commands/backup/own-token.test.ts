@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { keepToken } from "./own-token.js";
+import { keepToken } from "./own-token.ts";
 
 const [OWN, OTHER] = ["aa".repeat(32), "bb".repeat(32)];
 const line = (auth, name, record) => JSON.stringify({ auth, name, record });

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
-import { administratorsIn, type SavedAuthRecord, savedAuthRecord } from "@quorate/common/backup/auth-records";
-import type { Quorate } from "@quorate/sdk";
-import type { GlobalOptions } from "../../arguments/global-options.js";
+import { administratorsIn, type SavedAuthRecord, savedAuthRecord } from "#common/backup/auth-records";
+import type { Quorate } from "#sdk";
+import type { GlobalOptions } from "../../arguments/global-options.ts";
 
 /** What keeps the token of a restoring administrator valid. */
 export interface KeptToken {

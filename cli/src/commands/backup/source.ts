@@ -3,9 +3,9 @@ import { createReadStream } from "node:fs";
 import { type FileHandle, open, stat, unlink } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import type { Terminal } from "../../terminal.js";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import type { Terminal } from "../../terminal.ts";
 
 /** The bytes that are read from a temporary copy at once. */
 const PIECE_BYTES = 65_536;

@@ -1,7 +1,7 @@
-import type { Quorate } from "@quorate/sdk";
 import { expect, it } from "vitest";
-import type { OpenBackup } from "./archive.js";
-import { beginUsers } from "./users.js";
+import type { Quorate } from "#sdk";
+import type { OpenBackup } from "./archive.ts";
+import { beginUsers } from "./users.ts";
 
 it("restores administrators and their credentials first, and other users after their roles", async () => {
   const steps: (readonly string[])[] = [];

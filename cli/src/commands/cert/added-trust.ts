@@ -1,12 +1,12 @@
 import type { X509Certificate } from "node:crypto";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { readPem } from "../../files/pem.js";
-import type { Terminal } from "../../terminal.js";
-import { library } from "./authority.js";
-import { certificateIn, certificatesIn, readCertificate } from "./files.js";
-import { oldAuthorities, recordOldAuthorities } from "./old-authorities.js";
-import { longList } from "./revocation-list.js";
+import { readPem } from "../../files/pem.ts";
+import type { Terminal } from "../../terminal.ts";
+import { library } from "./authority.ts";
+import { certificateIn, certificatesIn, readCertificate } from "./files.ts";
+import { oldAuthorities, recordOldAuthorities } from "./old-authorities.ts";
+import { longList } from "./revocation-list.ts";
 
 /**
  * Returns what the operator has added to a port's files in a node's folder: other CAs, and their revocation

@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
-import type { Options } from "../../arguments/option.js";
-import type { Terminal } from "../../terminal.js";
-import { adminFolderInUse } from "../init/admin-in-use.js";
-import { certificateOptions } from "./files.js";
+import type { Options } from "../../arguments/option.ts";
+import type { Terminal } from "../../terminal.ts";
+import { adminFolderInUse } from "../init/admin-in-use.ts";
+import { certificateOptions } from "./files.ts";
 
 const { default: USUAL_FOLDER, ...dir } = certificateOptions.dir;
 

@@ -1,9 +1,9 @@
-import type { CommandGroup } from "../../command.js";
-import { certClient } from "./client.js";
-import { certInit } from "./init.js";
-import { certNode } from "./node.js";
-import { certRevoke } from "./revoke.js";
-import { certShow } from "./show.js";
+import type { CommandGroup } from "../../command.ts";
+import { certClient } from "./client.ts";
+import { certInit } from "./init.ts";
+import { certNode } from "./node.ts";
+import { certRevoke } from "./revoke.ts";
+import { certShow } from "./show.ts";
 
 /** `quorate cert …`: manages TLS certificates. */
 export const cert: CommandGroup = {

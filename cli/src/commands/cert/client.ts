@@ -1,8 +1,8 @@
 import { join } from "node:path";
-import { shellWord } from "@quorate/common/shell-word";
-import { defineCommand } from "../../command.js";
-import { issue } from "./authority.js";
-import { authorityFolder, authorityFolderOption } from "./authority-folder.js";
+import { shellWord } from "#common/shell-word";
+import { defineCommand } from "../../command.ts";
+import { issue } from "./authority.ts";
+import { authorityFolder, authorityFolderOption } from "./authority-folder.ts";
 import {
   authorities,
   certificateOptions,
@@ -10,8 +10,8 @@ import {
   readDays,
   warnIfOutlived,
   writeIssued,
-} from "./files.js";
-import { warnIfReadable } from "./kept-modes.js";
+} from "./files.ts";
+import { warnIfReadable } from "./kept-modes.ts";
 
 /** `quorate cert client NAME`: issues a client certificate. */
 export const certClient = defineCommand({

@@ -2,7 +2,7 @@ import { chmodSync, chownSync, mkdtempSync, readFileSync, rmSync, statSync, writ
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { copyTo } from "./copying.js";
+import { copyTo } from "./copying.ts";
 
 it("keeps the owner and permissions of a key that it renews", () => {
   const dir = mkdtempSync(join(tmpdir(), "quorate-copying-"));

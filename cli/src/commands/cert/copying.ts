@@ -1,10 +1,10 @@
 import { appendFileSync, copyFileSync } from "node:fs";
 import { join } from "node:path";
-import { makeDirectory } from "@quorate/common/make-directory";
-import { replaceFile } from "@quorate/common/replace-file";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { keepOwner } from "../../files/atomic-write.js";
+import { makeDirectory } from "#common/make-directory";
+import { replaceFile } from "#common/replace-file";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import { keepOwner } from "../../files/atomic-write.ts";
 
 /**
  * Copies files into a folder, keyed by their new names. An existing file is replaced atomically, and keeps

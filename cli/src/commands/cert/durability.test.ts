@@ -2,12 +2,12 @@ import { fsyncSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { recordFileSteps } from "../../../../test/file-steps.js";
-import { writeAtomic } from "../../files/atomic-write.js";
-import { makeAuthority } from "./authority.js";
-import { copyTo } from "./copying.js";
-import { writeIssued } from "./files.js";
-import { revoke } from "./revocation-list.js";
+import { recordFileSteps } from "../../../../test/file-steps.ts";
+import { writeAtomic } from "../../files/atomic-write.ts";
+import { makeAuthority } from "./authority.ts";
+import { copyTo } from "./copying.ts";
+import { writeIssued } from "./files.ts";
+import { revoke } from "./revocation-list.ts";
 
 let dir: string;
 let steps: string[];

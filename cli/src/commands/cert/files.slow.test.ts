@@ -3,11 +3,11 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { memoryTerminal } from "../../../test-support/memory-terminal.js";
-import { readGlobalOptions } from "../../arguments/global-options.js";
-import { runCli } from "../../program.js";
-import { library } from "./authority.js";
-import "./cert.js";
+import { memoryTerminal } from "../../../test-support/memory-terminal.ts";
+import { readGlobalOptions } from "../../arguments/global-options.ts";
+import { runCli } from "../../program.ts";
+import { library } from "./authority.ts";
+import "./cert.ts";
 
 // Load the library in advance, because that can be slow on a busy machine.
 await library();

@@ -1,19 +1,19 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { existsSync, writeFileSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
-import { certificatesOf } from "@quorate/common/certificate-expiry";
-import { makeDirectory } from "@quorate/common/make-directory";
-import { shellWord } from "@quorate/common/shell-word";
-import { syncPath } from "@quorate/common/sync-path";
-import type { Options } from "../../arguments/option.js";
-import { wholeNumber } from "../../arguments/whole-number.js";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { ignoreSecret } from "../../files/git-ignore.js";
-import { readPem } from "../../files/pem.js";
-import type { Terminal } from "../../terminal.js";
-import { ADMIN_FOLDER } from "../init/layout.js";
-import { DAY_MS, type Issued } from "./authority.js";
+import { certificatesOf } from "#common/certificate-expiry";
+import { makeDirectory } from "#common/make-directory";
+import { shellWord } from "#common/shell-word";
+import { syncPath } from "#common/sync-path";
+import type { Options } from "../../arguments/option.ts";
+import { wholeNumber } from "../../arguments/whole-number.ts";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import { ignoreSecret } from "../../files/git-ignore.ts";
+import { readPem } from "../../files/pem.ts";
+import type { Terminal } from "../../terminal.ts";
+import { ADMIN_FOLDER } from "../init/layout.ts";
+import { DAY_MS, type Issued } from "./authority.ts";
 
 /** The names of the two authorities: one signs the certificates of clients, the other those of nodes. */
 export const authorities = { clients: "ca", peers: "peer-ca" } as const;

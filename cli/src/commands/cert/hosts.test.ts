@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { readHosts } from "./hosts.js";
+import { readHosts } from "./hosts.ts";
 
 it.each([
   ["n1.example.com", ["n1.example.com"]],

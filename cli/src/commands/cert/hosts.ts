@@ -1,7 +1,7 @@
 import { isIP, isIPv6, SocketAddress } from "node:net";
 import { domainToASCII } from "node:url";
-import { splitAddress } from "@quorate/common/address";
-import type { Terminal } from "../../terminal.js";
+import { splitAddress } from "#common/address";
+import type { Terminal } from "../../terminal.ts";
 
 /** The hosts for a certificate, and the inputs that are not valid hosts. */
 export interface Hosts {

@@ -1,10 +1,10 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
-import { defineCommand } from "../../command.js";
-import { makeAuthority } from "./authority.js";
-import { authorities, certificateIn, certificateOptions, readDays, writeIssued } from "./files.js";
-import { recordOldAuthorities } from "./old-authorities.js";
-import { revocationListPath, revoke } from "./revocation-list.js";
+import { defineCommand } from "../../command.ts";
+import { makeAuthority } from "./authority.ts";
+import { authorities, certificateIn, certificateOptions, readDays, writeIssued } from "./files.ts";
+import { recordOldAuthorities } from "./old-authorities.ts";
+import { revocationListPath, revoke } from "./revocation-list.ts";
 
 /** The default validity of a CA, in days. */
 export const AUTHORITY_DAYS = 3_650;

@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
-import type { Option } from "../../arguments/option.js";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { readCertificate } from "./files.js";
-import { distinctHosts, hasHost } from "./hosts.js";
+import type { Option } from "../../arguments/option.ts";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { readCertificate } from "./files.ts";
+import { distinctHosts, hasHost } from "./hosts.ts";
 
 /** The only way to take a name out of a node's certificates. */
 export const dropHostOption = {

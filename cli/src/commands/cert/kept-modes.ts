@@ -1,6 +1,6 @@
 import { constants, statSync } from "node:fs";
-import { shellWord } from "@quorate/common/shell-word";
-import type { Terminal } from "../../terminal.js";
+import { shellWord } from "#common/shell-word";
+import type { Terminal } from "../../terminal.ts";
 
 /**
  * Warns about new keys that are not private. A key keeps the mode of the one that it replaces, on which a

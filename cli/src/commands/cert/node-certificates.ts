@@ -1,15 +1,15 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { ignoreSecret } from "../../files/git-ignore.js";
-import type { Terminal } from "../../terminal.js";
-import { addedTrust } from "./added-trust.js";
-import { issue } from "./authority.js";
-import { copyTo } from "./copying.js";
-import { authorities, certificatesFor, readAuthority, warnIfOutlived, writeIssued } from "./files.js";
-import { type HostChanges, hostsToCertify } from "./kept-hosts.js";
-import { warnIfReadable } from "./kept-modes.js";
-import { recordReplaced } from "./replaced-certificates.js";
-import { revocationListPath } from "./revocation-list.js";
+import { ignoreSecret } from "../../files/git-ignore.ts";
+import type { Terminal } from "../../terminal.ts";
+import { addedTrust } from "./added-trust.ts";
+import { issue } from "./authority.ts";
+import { copyTo } from "./copying.ts";
+import { authorities, certificatesFor, readAuthority, warnIfOutlived, writeIssued } from "./files.ts";
+import { type HostChanges, hostsToCertify } from "./kept-hosts.ts";
+import { warnIfReadable } from "./kept-modes.ts";
+import { recordReplaced } from "./replaced-certificates.ts";
+import { revocationListPath } from "./revocation-list.ts";
 
 /** The default validity of a node's certificates, in days. */
 export const NODE_DAYS = 365;

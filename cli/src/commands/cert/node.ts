@@ -1,13 +1,13 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { shellWord } from "@quorate/common/shell-word";
-import { defineCommand } from "../../command.js";
-import { CONFIGURATION_FILE, PLAN_FILE } from "../init/layout.js";
-import { authorityFolder, authorityFolderOption } from "./authority-folder.js";
-import { certificateOptions, readDays } from "./files.js";
-import { hostsOfFlag } from "./hosts.js";
-import { dropHostOption } from "./kept-hosts.js";
-import { issueForNode, NODE_DAYS } from "./node-certificates.js";
+import { shellWord } from "#common/shell-word";
+import { defineCommand } from "../../command.ts";
+import { CONFIGURATION_FILE, PLAN_FILE } from "../init/layout.ts";
+import { authorityFolder, authorityFolderOption } from "./authority-folder.ts";
+import { certificateOptions, readDays } from "./files.ts";
+import { hostsOfFlag } from "./hosts.ts";
+import { dropHostOption } from "./kept-hosts.ts";
+import { issueForNode, NODE_DAYS } from "./node-certificates.ts";
 
 /** `quorate cert node NAME`: issues a node's certificates. */
 export const certNode = defineCommand({

@@ -1,8 +1,8 @@
 import type { X509Certificate } from "node:crypto";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { writeAtomic } from "../../files/atomic-write.js";
-import { certificatesIn } from "./files.js";
+import { writeAtomic } from "../../files/atomic-write.ts";
+import { certificatesIn } from "./files.ts";
 
 /**
  * The file with the CAs that are being replaced. Only the operator knows when all machines have the new ones,

@@ -1,9 +1,9 @@
 import type { X509Certificate } from "node:crypto";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { certificatesOf, expiryOf } from "@quorate/common/certificate-expiry";
-import { writeAtomic } from "../../files/atomic-write.js";
-import { parsed } from "./files.js";
+import { certificatesOf, expiryOf } from "#common/certificate-expiry";
+import { writeAtomic } from "../../files/atomic-write.ts";
+import { parsed } from "./files.ts";
 
 /**
  * The file with the certificates that a node had before its current ones. A machine that missed a renewal

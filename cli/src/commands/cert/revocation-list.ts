@@ -2,12 +2,12 @@ import type { X509Certificate } from "node:crypto";
 import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { X509Crl } from "@peculiar/x509";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { writeAtomic } from "../../files/atomic-write.js";
-import { readPem } from "../../files/pem.js";
-import { algorithm, type Issued, library, pemText, signingKeyOf } from "./authority.js";
-import { parsed } from "./files.js";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import { writeAtomic } from "../../files/atomic-write.ts";
+import { readPem } from "../../files/pem.ts";
+import { algorithm, type Issued, library, pemText, signingKeyOf } from "./authority.ts";
+import { parsed } from "./files.ts";
 
 /**
  * Raises the library's limit of 10,000 ASN.1 nodes. Each revoked certificate takes three nodes, and servers

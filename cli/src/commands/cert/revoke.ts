@@ -1,13 +1,13 @@
 import type { X509Certificate } from "node:crypto";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { defineCommand } from "../../command.js";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { authorityFolder, authorityFolderOption } from "./authority-folder.js";
-import { authorities, readAuthority, readCertificate } from "./files.js";
-import { replacedCertificates, replacedPath } from "./replaced-certificates.js";
-import { revoke } from "./revocation-list.js";
+import { defineCommand } from "../../command.ts";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import { authorityFolder, authorityFolderOption } from "./authority-folder.ts";
+import { authorities, readAuthority, readCertificate } from "./files.ts";
+import { replacedCertificates, replacedPath } from "./replaced-certificates.ts";
+import { revoke } from "./revocation-list.ts";
 
 /** `quorate cert revoke NAME`: revokes certificates. */
 export const certRevoke = defineCommand({

@@ -1,8 +1,8 @@
-import { defineCommand } from "../../command.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { count } from "../../output/quantity.js";
-import { fieldLines } from "../../output/table.js";
-import { readCertificate } from "./files.js";
+import { defineCommand } from "../../command.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import { count } from "../../output/quantity.ts";
+import { fieldLines } from "../../output/table.ts";
+import { readCertificate } from "./files.ts";
 
 const DAY_MS = 24 * 60 * 60 * 1_000;
 

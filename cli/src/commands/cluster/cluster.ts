@@ -1,5 +1,5 @@
-import type { CommandGroup } from "../../command.js";
-import { clusterLevel } from "./level.js";
+import type { CommandGroup } from "../../command.ts";
+import { clusterLevel } from "./level.ts";
 
 /** `quorate cluster …`: cluster-wide commands. */
 export const cluster: CommandGroup = {

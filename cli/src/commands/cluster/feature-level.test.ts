@@ -1,6 +1,6 @@
-import type { Member } from "@quorate/sdk";
 import { expect, it } from "vitest";
-import { featureLevelOf } from "./feature-level.js";
+import type { Member } from "#sdk";
+import { featureLevelOf } from "./feature-level.ts";
 
 const member = (name: string, format: number, learner = false): Member => {
   return {

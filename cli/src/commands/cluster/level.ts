@@ -1,8 +1,8 @@
-import type { Member } from "@quorate/sdk";
-import { withClient } from "../../client/client.js";
-import { defineCommand } from "../../command.js";
+import type { Member } from "#sdk";
+import { withClient } from "../../client/client.ts";
+import { defineCommand } from "../../command.ts";
 
-import { type FeatureLevel, featureLevelOf } from "./feature-level.js";
+import { type FeatureLevel, featureLevelOf } from "./feature-level.ts";
 
 /** `quorate cluster level`: shows the feature level, and which members prevent it from rising. */
 export const clusterLevel = defineCommand({

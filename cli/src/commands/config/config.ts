@@ -1,13 +1,13 @@
-import type { CommandGroup } from "../../command.js";
-import { configDiff } from "./diff.js";
-import { configGet } from "./get.js";
-import { configPublish } from "./publish.js";
-import { configRollback } from "./rollback.js";
-import { configSchema } from "./schema.js";
-import { configSet } from "./set.js";
-import { configValidate } from "./validate.js";
-import { configVersions } from "./versions.js";
-import { configWatch } from "./watch.js";
+import type { CommandGroup } from "../../command.ts";
+import { configDiff } from "./diff.ts";
+import { configGet } from "./get.ts";
+import { configPublish } from "./publish.ts";
+import { configRollback } from "./rollback.ts";
+import { configSchema } from "./schema.ts";
+import { configSet } from "./set.ts";
+import { configValidate } from "./validate.ts";
+import { configVersions } from "./versions.ts";
+import { configWatch } from "./watch.ts";
 
 /** `quorate config …`: manages the configuration documents that applications read with the SDK's `config`. */
 export const config: CommandGroup = {

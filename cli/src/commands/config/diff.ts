@@ -1,9 +1,9 @@
-import { wholeNumber } from "../../arguments/whole-number.js";
-import { withClient } from "../../client/client.js";
-import { defineCommand } from "../../command.js";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { configPathArgument, openConfig } from "./documents.js";
+import { wholeNumber } from "../../arguments/whole-number.ts";
+import { withClient } from "../../client/client.ts";
+import { defineCommand } from "../../command.ts";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import { configPathArgument, openConfig } from "./documents.ts";
 
 /** `quorate config diff PATH [FROM] [TO]`: compares two versions of a configuration. */
 export const configDiff = defineCommand({

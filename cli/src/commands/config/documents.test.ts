@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { parseDocument } from "./documents.js";
+import { parseDocument } from "./documents.ts";
 
 const parsed = (text: string, what = "VALUE", warnings: string[] = []): Promise<unknown> =>
   parseDocument(what, text, (line) => warnings.push(line));

@@ -1,13 +1,13 @@
-import { readStoredState } from "@quorate/common/recipes/config-state";
-import { ConfigPaths } from "@quorate/common/recipes/configurations";
-import { snapshotText } from "@quorate/common/recipes/reader-snapshots";
-import type { Config, ConfigVersion, Quorate, Schemas } from "@quorate/sdk";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { hasCode } from "../../errors/has-code.js";
-import { isJsonPair, misreadJson, nonFinite } from "../../files/near-json.js";
-import type { Terminal } from "../../terminal.js";
-import { listEntries } from "../keys/listing.js";
+import { readStoredState } from "#common/recipes/config-state";
+import { ConfigPaths } from "#common/recipes/configurations";
+import { snapshotText } from "#common/recipes/reader-snapshots";
+import type { Config, ConfigVersion, Quorate, Schemas } from "#sdk";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import { hasCode } from "../../errors/has-code.ts";
+import { isJsonPair, misreadJson, nonFinite } from "../../files/near-json.ts";
+import type { Terminal } from "../../terminal.ts";
+import { listEntries } from "../keys/listing.ts";
 
 /** The positional argument that names a configuration. */
 export const configPathArgument = {

@@ -1,15 +1,15 @@
-import { parseEdited } from "@quorate/common/recipes/config-rules";
-import { readStoredState } from "@quorate/common/recipes/config-state";
-import { ConfigPaths, configDirectoryOf } from "@quorate/common/recipes/configurations";
-import type { MutationOptions, Quorate } from "@quorate/sdk";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { hasCode } from "../../errors/has-code.js";
-import { textIn } from "../../files/text.js";
-import type { Terminal } from "../../terminal.js";
-import { listEntries } from "../keys/listing.js";
-import { isJson, openConfig } from "./documents.js";
-import { checkFlags } from "./flags.js";
+import { parseEdited } from "#common/recipes/config-rules";
+import { readStoredState } from "#common/recipes/config-state";
+import { ConfigPaths, configDirectoryOf } from "#common/recipes/configurations";
+import type { MutationOptions, Quorate } from "#sdk";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import { hasCode } from "../../errors/has-code.ts";
+import { textIn } from "../../files/text.ts";
+import type { Terminal } from "../../terminal.ts";
+import { listEntries } from "../keys/listing.ts";
+import { isJson, openConfig } from "./documents.ts";
+import { checkFlags } from "./flags.ts";
 
 /**
  * Publishes the edited value of a configuration's document or schema. Returns undefined for any other key.
@@ -43,7 +43,7 @@ export async function publishEdited(
   const config = await openConfig(client, path, name === undefined ? [] : [name], terminal);
   const [present] = config.versions();
   if (((await client.get(key))?.modRevision ?? 0) !== modRevision) {
-    const { CompareFailed } = await import("@quorate/sdk");
+    const { CompareFailed } = await import("#sdk");
     throw new CompareFailed(`${key} has changed`, undefined);
   }
   if (name === undefined) return config.keepSchema(Object(edited.value), fenced);

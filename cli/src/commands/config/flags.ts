@@ -1,6 +1,6 @@
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import type { Terminal } from "../../terminal.js";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import type { Terminal } from "../../terminal.ts";
 
 /**
  * Checks a change of the document `flags` in the configuration at `path`. An application's own document may
@@ -10,7 +10,7 @@ import type { Terminal } from "../../terminal.js";
  */
 export async function checkFlags(path: string, before: unknown, after: unknown, out?: Terminal) {
   if (after === undefined) return;
-  const { flagsProblem, hasValidFlags } = await import("@quorate/common/recipes/flag-rules");
+  const { flagsProblem, hasValidFlags } = await import("#common/recipes/flag-rules");
   const problem = flagsProblem(after);
   if (problem === undefined) return;
   if (hasValidFlags(before)) throw new CommandFailure(exitCode.failed, `${path}: flags: ${problem}`);

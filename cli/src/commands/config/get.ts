@@ -1,8 +1,8 @@
-import { withClient } from "../../client/client.js";
-import { defineCommand } from "../../command.js";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { configPathArgument, openConfig, requireState } from "./documents.js";
+import { withClient } from "../../client/client.ts";
+import { defineCommand } from "../../command.ts";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import { configPathArgument, openConfig, requireState } from "./documents.ts";
 
 /** `quorate config get PATH [NAME]`: prints one or all documents of a configuration. */
 export const configGet = defineCommand({

@@ -1,12 +1,12 @@
-import { compileSchema, formatIssue, type SchemaValidator } from "@quorate/common/recipes/config-schema";
-import type { JsonSchema } from "@quorate/sdk";
-import type { Options } from "../../arguments/option.js";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { readInputFile } from "../../files/read-input.js";
-import { textIn } from "../../files/text.js";
-import type { Terminal } from "../../terminal.js";
-import { parseDocument } from "./documents.js";
+import { compileSchema, formatIssue, type SchemaValidator } from "#common/recipes/config-schema";
+import type { JsonSchema } from "#sdk";
+import type { Options } from "../../arguments/option.ts";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import { readInputFile } from "../../files/read-input.ts";
+import { textIn } from "../../files/text.ts";
+import type { Terminal } from "../../terminal.ts";
+import { parseDocument } from "./documents.ts";
 
 /** The option for validating documents. */
 export const schemaOptions = {

@@ -1,12 +1,12 @@
-import type { MutationOptions } from "@quorate/sdk";
-import type { Options } from "../../arguments/option.js";
-import { wholeNumber } from "../../arguments/whole-number.js";
-import { withClient } from "../../client/client.js";
-import type { CommandContext } from "../../command.js";
-import { reportRemoved } from "../../output/removal-note.js";
-import { openConfig } from "./documents.js";
-import { checkFlags } from "./flags.js";
-import { assertValid, readSchema } from "./json-schema.js";
+import type { MutationOptions } from "#sdk";
+import type { Options } from "../../arguments/option.ts";
+import { wholeNumber } from "../../arguments/whole-number.ts";
+import { withClient } from "../../client/client.ts";
+import type { CommandContext } from "../../command.ts";
+import { reportRemoved } from "../../output/removal-note.ts";
+import { openConfig } from "./documents.ts";
+import { checkFlags } from "./flags.ts";
+import { assertValid, readSchema } from "./json-schema.ts";
 
 /** Options of commands that publish. */
 export const publishOptions = {

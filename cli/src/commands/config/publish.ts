@@ -1,12 +1,12 @@
-import { fenceOptions, readFence } from "../../arguments/fence-options.js";
-import { defineCommand } from "../../command.js";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { readInputFile } from "../../files/read-input.js";
-import { textIn } from "../../files/text.js";
-import { configPathArgument, parseDocument } from "./documents.js";
-import { schemaOptions } from "./json-schema.js";
-import { publish, publishOptions } from "./publication.js";
+import { fenceOptions, readFence } from "../../arguments/fence-options.ts";
+import { defineCommand } from "../../command.ts";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import { readInputFile } from "../../files/read-input.ts";
+import { textIn } from "../../files/text.ts";
+import { configPathArgument, parseDocument } from "./documents.ts";
+import { schemaOptions } from "./json-schema.ts";
+import { publish, publishOptions } from "./publication.ts";
 
 /** `quorate config publish PATH FILE`: publishes documents at one revision. */
 export const configPublish = defineCommand({

@@ -1,9 +1,9 @@
-import { fenceOptions, readFence } from "../../arguments/fence-options.js";
-import { wholeNumber } from "../../arguments/whole-number.js";
-import { withClient } from "../../client/client.js";
-import { defineCommand } from "../../command.js";
-import { configPathArgument, openConfig } from "./documents.js";
-import { checkFlags } from "./flags.js";
+import { fenceOptions, readFence } from "../../arguments/fence-options.ts";
+import { wholeNumber } from "../../arguments/whole-number.ts";
+import { withClient } from "../../client/client.ts";
+import { defineCommand } from "../../command.ts";
+import { configPathArgument, openConfig } from "./documents.ts";
+import { checkFlags } from "./flags.ts";
 
 /** `quorate config rollback PATH REVISION`: publishes an earlier state again. */
 export const configRollback = defineCommand({

@@ -1,10 +1,10 @@
-import { fenceOptions, readFence } from "../../arguments/fence-options.js";
-import { withClient } from "../../client/client.js";
-import { defineCommand } from "../../command.js";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { configPathArgument, openConfig } from "./documents.js";
-import { schemaIn } from "./json-schema.js";
+import { fenceOptions, readFence } from "../../arguments/fence-options.ts";
+import { withClient } from "../../client/client.ts";
+import { defineCommand } from "../../command.ts";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import { configPathArgument, openConfig } from "./documents.ts";
+import { schemaIn } from "./json-schema.ts";
 
 /** `quorate config schema PATH [FILE]`: shows or sets the schema that published documents must satisfy. */
 export const configSchema = defineCommand({

@@ -1,9 +1,9 @@
-import { fenceOptions, readFence } from "../../arguments/fence-options.js";
-import { defineCommand } from "../../command.js";
-import { textIn } from "../../files/text.js";
-import { configPathArgument, parseDocument } from "./documents.js";
-import { schemaOptions } from "./json-schema.js";
-import { publish, publishOptions } from "./publication.js";
+import { fenceOptions, readFence } from "../../arguments/fence-options.ts";
+import { defineCommand } from "../../command.ts";
+import { textIn } from "../../files/text.ts";
+import { configPathArgument, parseDocument } from "./documents.ts";
+import { schemaOptions } from "./json-schema.ts";
+import { publish, publishOptions } from "./publication.ts";
 
 /** `quorate config set PATH NAME VALUE`: publishes one document. */
 export const configSet = defineCommand({

@@ -1,8 +1,8 @@
-import { withClient } from "../../client/client.js";
-import { defineCommand } from "../../command.js";
-import { configPathArgument, openConfig, requireState } from "./documents.js";
-import { checkFlags } from "./flags.js";
-import { assertValid, checkOf, readSchema, schemaOptions } from "./json-schema.js";
+import { withClient } from "../../client/client.ts";
+import { defineCommand } from "../../command.ts";
+import { configPathArgument, openConfig, requireState } from "./documents.ts";
+import { checkFlags } from "./flags.ts";
+import { assertValid, checkOf, readSchema, schemaOptions } from "./json-schema.ts";
 
 /** `quorate config validate PATH`: checks the documents. */
 export const configValidate = defineCommand({

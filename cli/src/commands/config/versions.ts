@@ -1,8 +1,8 @@
-import { isoTime } from "@quorate/common/iso-time";
-import { withClient } from "../../client/client.js";
-import { defineCommand } from "../../command.js";
-import { tableLines } from "../../output/table.js";
-import { configPathArgument, openConfig } from "./documents.js";
+import { isoTime } from "#common/iso-time";
+import { withClient } from "../../client/client.ts";
+import { defineCommand } from "../../command.ts";
+import { tableLines } from "../../output/table.ts";
+import { configPathArgument, openConfig } from "./documents.ts";
 
 /** `quorate config versions PATH`: lists the retained versions of a configuration. */
 export const configVersions = defineCommand({

@@ -1,12 +1,12 @@
-import { keptValues, type Values } from "@quorate/common/recipes/config-state";
-import { documentNamePattern } from "@quorate/common/recipes/configurations";
-import type { Entry } from "@quorate/sdk";
-import { withClient } from "../../client/client.js";
-import { defineCommand } from "../../command.js";
-import { forEachState, runForState } from "../../programs/each-state.js";
-import { untilInterrupted } from "../../signals/interruption.js";
-import { readOptionalCommand } from "../lock/hold-options.js";
-import { configPathArgument } from "./documents.js";
+import { keptValues, type Values } from "#common/recipes/config-state";
+import { documentNamePattern } from "#common/recipes/configurations";
+import type { Entry } from "#sdk";
+import { withClient } from "../../client/client.ts";
+import { defineCommand } from "../../command.ts";
+import { forEachState, runForState } from "../../programs/each-state.ts";
+import { untilInterrupted } from "../../signals/interruption.ts";
+import { readOptionalCommand } from "../lock/hold-options.ts";
+import { configPathArgument } from "./documents.ts";
 
 /** `quorate config watch PATH`: prints the configuration whenever it changes, until interrupted. */
 export const configWatch = defineCommand({

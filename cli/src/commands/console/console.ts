@@ -1,11 +1,11 @@
 import { spawn } from "node:child_process";
-import type { TlsOptions } from "@quorate/sdk";
-import { currentTls } from "../../arguments/global-options.js";
-import { getWithUpgrade, RejectedCertificate } from "../../cluster/http-port.js";
-import { httpUrlOf } from "../../cluster/node-addresses.js";
-import { defineCommand } from "../../command.js";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
+import type { TlsOptions } from "#sdk";
+import { currentTls } from "../../arguments/global-options.ts";
+import { getWithUpgrade, RejectedCertificate } from "../../cluster/http-port.ts";
+import { httpUrlOf } from "../../cluster/node-addresses.ts";
+import { defineCommand } from "../../command.ts";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
 
 /** The command on each platform that opens a URL in the default browser. */
 const openers: Readonly<Record<string, readonly [program: string, ...args: string[]]>> = {

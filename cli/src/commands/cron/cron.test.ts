@@ -1,8 +1,8 @@
-import { InvalidArgument } from "@quorate/sdk";
 import { expect, it, vi } from "vitest";
-import { memoryTerminal } from "../../../test-support/memory-terminal.js";
-import * as clients from "../../client/client.js";
-import { runCli } from "../../program.js";
+import { InvalidArgument } from "#sdk";
+import { memoryTerminal } from "../../../test-support/memory-terminal.ts";
+import * as clients from "../../client/client.ts";
+import { runCli } from "../../program.ts";
 
 it("reports an invalid cron pattern with the CLI command's name", async () => {
   vi.spyOn(clients, "withClient").mockRejectedValue(new InvalidArgument("everyCron: pattern: invalid"));

@@ -1,14 +1,14 @@
-import { JobFailed, type QuorateError } from "@quorate/sdk";
-import { fenceVariables } from "../../arguments/job-fence.js";
-import { withClient } from "../../client/client.js";
-import { defineCommand } from "../../command.js";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { hasCode } from "../../errors/has-code.js";
-import { requireProcessGroups } from "../../programs/platform.js";
-import { untilInterrupted } from "../../signals/interruption.js";
-import { runHeldCommand } from "../lock/held-command.js";
-import { jobOptions, readJobTimes, readRequiredCommand } from "../lock/hold-options.js";
+import { JobFailed, type QuorateError } from "#sdk";
+import { fenceVariables } from "../../arguments/job-fence.ts";
+import { withClient } from "../../client/client.ts";
+import { defineCommand } from "../../command.ts";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import { hasCode } from "../../errors/has-code.ts";
+import { requireProcessGroups } from "../../programs/platform.ts";
+import { untilInterrupted } from "../../signals/interruption.ts";
+import { runHeldCommand } from "../lock/held-command.ts";
+import { jobOptions, readJobTimes, readRequiredCommand } from "../lock/hold-options.ts";
 
 /**
  * `quorate cron KEY PATTERN -- command`: runs a command on a schedule. Each run happens on only one of the

@@ -1,5 +1,5 @@
-import { formatClient } from "@quorate/common/client-info";
-import { span } from "@quorate/common/format";
+import { formatClient } from "#common/client-info";
+import { span } from "#common/format";
 import {
   durationMsOf,
   type Job,
@@ -8,17 +8,17 @@ import {
   readJob,
   scheduleText,
   toSeconds,
-} from "@quorate/common/health/jobs";
-import { eachPermitted } from "@quorate/common/recipes/each-limited";
-import { jobOfRecord } from "@quorate/common/recipes/job-record";
-import { searchPaths } from "@quorate/common/recipes/path-search";
-import { withoutSlash } from "../../arguments/option.js";
-import { withClient } from "../../client/client.js";
-import { storeReader } from "../../client/store-reader.js";
-import { defineCommand } from "../../command.js";
-import { escapeLine } from "../../output/control-characters.js";
-import { reportOmissions } from "../../output/omissions.js";
-import { type Column, tableLines } from "../../output/table.js";
+} from "#common/health/jobs";
+import { eachPermitted } from "#common/recipes/each-limited";
+import { jobOfRecord } from "#common/recipes/job-record";
+import { searchPaths } from "#common/recipes/path-search";
+import { withoutSlash } from "../../arguments/option.ts";
+import { withClient } from "../../client/client.ts";
+import { storeReader } from "../../client/store-reader.ts";
+import { defineCommand } from "../../command.ts";
+import { escapeLine } from "../../output/control-characters.ts";
+import { reportOmissions } from "../../output/omissions.ts";
+import { type Column, tableLines } from "../../output/table.ts";
 
 const columns: readonly Column[] = [
   { heading: "JOB", align: "left" },

@@ -1,24 +1,24 @@
-import { formatClient } from "@quorate/common/client-info";
-import { span } from "@quorate/common/format";
-import { durationMsOf, failureText, readJob } from "@quorate/common/health/jobs";
+import { formatClient } from "#common/client-info";
+import { span } from "#common/format";
+import { durationMsOf, failureText, readJob } from "#common/health/jobs";
 import {
   type JobRun,
   jobRecordPath,
   jobRequestPath,
   parseJobRecord,
   unfinished,
-} from "@quorate/common/recipes/job-record";
-import { parseSequentialPath } from "@quorate/common/recipes/lock-queues";
-import type { Quorate, Watch } from "@quorate/sdk";
-import { parseDurationMs } from "../../arguments/duration.js";
-import { withClient } from "../../client/client.js";
-import { storeReader } from "../../client/store-reader.js";
-import { defineCommand } from "../../command.js";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { hasCode } from "../../errors/has-code.js";
-import { interruptedBefore, untilInterrupted } from "../../signals/interruption.js";
-import type { Terminal } from "../../terminal.js";
+} from "#common/recipes/job-record";
+import { parseSequentialPath } from "#common/recipes/lock-queues";
+import type { Quorate, Watch } from "#sdk";
+import { parseDurationMs } from "../../arguments/duration.ts";
+import { withClient } from "../../client/client.ts";
+import { storeReader } from "../../client/store-reader.ts";
+import { defineCommand } from "../../command.ts";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import { hasCode } from "../../errors/has-code.ts";
+import { interruptedBefore, untilInterrupted } from "../../signals/interruption.ts";
+import type { Terminal } from "../../terminal.ts";
 
 /** `quorate cron run KEY`: has the holder of a job's lock run it now. */
 export const cronRun = defineCommand({

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { delimiter, dirname, join, relative } from "node:path";
-import { shellWord } from "@quorate/common/shell-word";
-import type { Terminal } from "../../terminal.js";
+import { shellWord } from "#common/shell-word";
+import type { Terminal } from "../../terminal.ts";
 
 /** Formats an option as the user must type it. npm consumes options that directly follow `npm start`. */
 export function optionCall(env: Terminal["env"], option: string): string {

@@ -3,14 +3,14 @@ import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { memoryTerminal } from "../../../test-support/memory-terminal.js";
-import type { NodeLine } from "../../cluster/cluster-view.js";
-import { escaping } from "../../output/control-characters.js";
-import { commandCall, optionCall } from "./command-call.js";
-import { ChangeLines, LiveTable } from "./display.js";
-import { checkPortsFree, freePort } from "./free-ports.js";
-import { checkDataDir, planCluster } from "./node-plan.js";
-import { lastLogMessage, nodeEnvironment } from "./node-process.js";
+import { memoryTerminal } from "../../../test-support/memory-terminal.ts";
+import type { NodeLine } from "../../cluster/cluster-view.ts";
+import { escaping } from "../../output/control-characters.ts";
+import { commandCall, optionCall } from "./command-call.ts";
+import { ChangeLines, LiveTable } from "./display.ts";
+import { checkPortsFree, freePort } from "./free-ports.ts";
+import { checkDataDir, planCluster } from "./node-plan.ts";
+import { lastLogMessage, nodeEnvironment } from "./node-process.ts";
 
 const line = (role: NodeLine["role"], revision: number): NodeLine => ({
   name: "n1",

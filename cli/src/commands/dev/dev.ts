@@ -1,22 +1,22 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { wholeNumber } from "../../arguments/whole-number.js";
-import { httpUrlOf } from "../../cluster/node-addresses.js";
-import { defineCommand } from "../../command.js";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import type { Colors } from "../../output/colors.js";
-import { count } from "../../output/quantity.js";
-import { serverMainPath } from "../../server-main.js";
-import { listenForInterruption } from "../../signals/interruption.js";
-import type { Terminal } from "../../terminal.js";
-import { commandCall, optionCall } from "./command-call.js";
-import { type Display, displayFor } from "./display.js";
-import { checkPortsFree, freePort } from "./free-ports.js";
-import { listenForKeys } from "./keys.js";
-import { LocalCluster } from "./local-cluster.js";
-import { type ClusterPlan, checkDataDir, planCluster } from "./node-plan.js";
+import { wholeNumber } from "../../arguments/whole-number.ts";
+import { httpUrlOf } from "../../cluster/node-addresses.ts";
+import { defineCommand } from "../../command.ts";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import type { Colors } from "../../output/colors.ts";
+import { count } from "../../output/quantity.ts";
+import { serverMainPath } from "../../server-main.ts";
+import { listenForInterruption } from "../../signals/interruption.ts";
+import type { Terminal } from "../../terminal.ts";
+import { commandCall, optionCall } from "./command-call.ts";
+import { type Display, displayFor } from "./display.ts";
+import { checkPortsFree, freePort } from "./free-ports.ts";
+import { listenForKeys } from "./keys.ts";
+import { LocalCluster } from "./local-cluster.ts";
+import { type ClusterPlan, checkDataDir, planCluster } from "./node-plan.ts";
 
 /** `quorate dev`: runs a local cluster until interrupted. Its data is kept between runs. */
 export const dev = defineCommand({

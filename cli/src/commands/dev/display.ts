@@ -1,8 +1,8 @@
-import type { NodeLine } from "../../cluster/cluster-view.js";
-import { nodeTable } from "../../cluster/node-table.js";
-import type { Colors } from "../../output/colors.js";
-import { ownSequence } from "../../output/control-characters.js";
-import type { Terminal } from "../../terminal.js";
+import type { NodeLine } from "../../cluster/cluster-view.ts";
+import { nodeTable } from "../../cluster/node-table.ts";
+import type { Colors } from "../../output/colors.ts";
+import { ownSequence } from "../../output/control-characters.ts";
+import type { Terminal } from "../../terminal.ts";
 
 /** Shows the state of a local cluster. */
 export interface Display {

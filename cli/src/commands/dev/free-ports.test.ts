@@ -1,6 +1,6 @@
 import { Server } from "node:net";
 import { expect, it, vi } from "vitest";
-import { freePort } from "./free-ports.js";
+import { freePort } from "./free-ports.ts";
 
 it("the search for free ports also checks the etcd API ports", async () => {
   const listen = vi.spyOn(Server.prototype, "listen");

@@ -1,8 +1,8 @@
 import { randomInt } from "node:crypto";
 import { createServer } from "node:net";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { type ClusterPlan, localHost, planCluster } from "./node-plan.js";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import { type ClusterPlan, localHost, planCluster } from "./node-plan.ts";
 
 /**
  * The range for the base port. It is below the ephemeral ports (32,768 and up), where an outgoing connection

@@ -1,6 +1,6 @@
 import { PassThrough } from "node:stream";
 import { afterEach, expect, it, vi } from "vitest";
-import { listenForKeys } from "./keys.js";
+import { listenForKeys } from "./keys.ts";
 
 afterEach(() => vi.useRealTimers());
 

@@ -1,15 +1,15 @@
 import { existsSync } from "node:fs";
-import { makeDirectory } from "@quorate/common/make-directory";
-import { shellWord } from "@quorate/common/shell-word";
-import { type NodeLine, unreachableLine, viewOf } from "../../cluster/cluster-view.js";
-import { fetchStatuses } from "../../cluster/node-statuses.js";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { ignoreNewFolder } from "../../files/git-ignore.js";
-import { serverMainPath } from "../../server-main.js";
-import type { Display } from "./display.js";
-import type { ClusterPlan, NodePlan } from "./node-plan.js";
-import { NodeProcess } from "./node-process.js";
+import { makeDirectory } from "#common/make-directory";
+import { shellWord } from "#common/shell-word";
+import { type NodeLine, unreachableLine, viewOf } from "../../cluster/cluster-view.ts";
+import { fetchStatuses } from "../../cluster/node-statuses.ts";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import { ignoreNewFolder } from "../../files/git-ignore.ts";
+import { serverMainPath } from "../../server-main.ts";
+import type { Display } from "./display.ts";
+import type { ClusterPlan, NodePlan } from "./node-plan.ts";
+import { NodeProcess } from "./node-process.ts";
 
 /** The status polling interval, in milliseconds: short enough to show an election, without using much CPU. */
 const POLL_INTERVAL_MS = 500;
@@ -60,7 +60,7 @@ export class LocalCluster {
    */
   async watch(): Promise<void> {
     const endpoints = this.#plan.nodes.map((node) => node.endpoint);
-    const { connect } = await import("@quorate/sdk");
+    const { connect } = await import("#sdk");
     // Skip member discovery, which requires a token once authentication is enabled.
     const client = await connect(endpoints, { session: false, followLeader: false });
     try {

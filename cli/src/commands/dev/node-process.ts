@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { closeSync, openSync, readFileSync } from "node:fs";
-import { nodeFlags } from "@quorate/common/node-flags";
-import type { NodePlan } from "./node-plan.js";
+import { nodeFlags } from "#common/node-flags";
+import type { NodePlan } from "./node-plan.ts";
 
 /** The exit status of a node process. */
 export interface NodeExit {

@@ -1,9 +1,9 @@
-import type { Finding } from "@quorate/common/health/finding";
-import { shellWord } from "@quorate/common/shell-word";
-import { bytes } from "../../output/quantity.js";
-import { loadRepair } from "../../server-main.js";
-import { dataDirectoryAt } from "../repair/node-folder.js";
-import { translateErrors } from "../repair/server-errors.js";
+import type { Finding } from "#common/health/finding";
+import { shellWord } from "#common/shell-word";
+import { bytes } from "../../output/quantity.ts";
+import { loadRepair } from "../../server-main.ts";
+import { dataDirectoryAt } from "../repair/node-folder.ts";
+import { translateErrors } from "../repair/server-errors.ts";
 
 /** The default of the server's --disk-space-min-bytes. */
 const DISK_FREE_BYTES_MIN = 268_435_456;

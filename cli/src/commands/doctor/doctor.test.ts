@@ -1,7 +1,7 @@
 import { expect, it, vi } from "vitest";
-import { memoryTerminal } from "../../../test-support/memory-terminal.js";
-import { runCli } from "../../program.js";
-import * as directoryChecks from "./directory-checks.js";
+import { memoryTerminal } from "../../../test-support/memory-terminal.ts";
+import { runCli } from "../../program.ts";
+import * as directoryChecks from "./directory-checks.ts";
 
 it("doctor prints the console's severity labels, and keeps the original severities in JSON", async () => {
   const findings = (["wrong", "risky", "risky"] as const).map((severity) => ({

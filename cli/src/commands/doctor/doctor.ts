@@ -1,22 +1,22 @@
 import { existsSync } from "node:fs";
-import { hostAndPort } from "@quorate/common/address";
-import { authorityExpiry, certificatesOf } from "@quorate/common/certificate-expiry";
-import { trustedCaExpiry } from "@quorate/common/health/certificate-checks";
-import { checkHealth } from "@quorate/common/health/checks";
-import { type Finding, type Severity, severityLabels, worstFirst } from "@quorate/common/health/finding";
-import { checkStore } from "@quorate/common/health/store-checks";
-import { currentTls, type GlobalOptions } from "../../arguments/global-options.js";
-import { resolveConnection, withheldSettings } from "../../client/reserved.js";
-import { storeReader } from "../../client/store-reader.js";
-import { startingNodes } from "../../cluster/starting-nodes.js";
-import { Surveyor } from "../../cluster/survey.js";
-import { defineCommand } from "../../command.js";
-import { wrapped } from "../../command-line/wrap.js";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import type { Colors } from "../../output/colors.js";
-import { count } from "../../output/quantity.js";
-import { localSecretFindings } from "./secret-checks.js";
+import { hostAndPort } from "#common/address";
+import { authorityExpiry, certificatesOf } from "#common/certificate-expiry";
+import { trustedCaExpiry } from "#common/health/certificate-checks";
+import { checkHealth } from "#common/health/checks";
+import { type Finding, type Severity, severityLabels, worstFirst } from "#common/health/finding";
+import { checkStore } from "#common/health/store-checks";
+import { currentTls, type GlobalOptions } from "../../arguments/global-options.ts";
+import { resolveConnection, withheldSettings } from "../../client/reserved.ts";
+import { storeReader } from "../../client/store-reader.ts";
+import { startingNodes } from "../../cluster/starting-nodes.ts";
+import { Surveyor } from "../../cluster/survey.ts";
+import { defineCommand } from "../../command.ts";
+import { wrapped } from "../../command-line/wrap.ts";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import type { Colors } from "../../output/colors.ts";
+import { count } from "../../output/quantity.ts";
+import { localSecretFindings } from "./secret-checks.ts";
 
 /** The line width used when stdout is not a terminal. */
 const COLUMNS_USUAL = 100;
@@ -110,8 +110,8 @@ async function nodeDiagnosis(node: string, options: GlobalOptions): Promise<Diag
     );
   }
   const findings = isUrl
-    ? await (await import("./http-checks.js")).httpFindings(new URL(node), currentTls(options))
-    : await (await import("./directory-checks.js")).directoryFindings(node);
+    ? await (await import("./http-checks.ts")).httpFindings(new URL(node), currentTls(options))
+    : await (await import("./directory-checks.ts")).directoryFindings(node);
   return { findings, nodes: [node], serves: !findings.some(({ severity }) => severity === "wrong") };
 }
 

@@ -1,5 +1,5 @@
-import { certificateExpiry, rejectedCertificateAdvice } from "@quorate/common/health/certificate-checks";
-import type { Finding, Severity } from "@quorate/common/health/finding";
+import { certificateExpiry, rejectedCertificateAdvice } from "#common/health/certificate-checks";
+import type { Finding, Severity } from "#common/health/finding";
 import {
   blockedEventLoop,
   diskAndMemory,
@@ -7,11 +7,11 @@ import {
   exposedConsole,
   lostFiles,
   stalledReads,
-} from "@quorate/common/health/node-checks";
-import type { TlsOptions } from "@quorate/sdk";
-import { get, getWithUpgrade, type HttpResponse, readinessReason } from "../../cluster/http-port.js";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
+} from "#common/health/node-checks";
+import type { TlsOptions } from "#sdk";
+import { get, getWithUpgrade, type HttpResponse, readinessReason } from "../../cluster/http-port.ts";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
 
 /** The timeout for a node's response, in milliseconds. */
 const TIMEOUT_MS = 5_000;

@@ -1,14 +1,14 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { type Finding, sentence } from "@quorate/common/health/finding";
-import { readableSecretsWarnings } from "@quorate/common/health/secret-warnings";
-import { readableSecrets } from "@quorate/common/readable-secrets";
-import { contextsPath, hasToken, readContexts } from "../../arguments/contexts.js";
-import type { GlobalOptions } from "../../arguments/global-options.js";
-import type { Terminal } from "../../terminal.js";
-import { adminFolderInUse } from "../init/admin-in-use.js";
-import { entriesOf, secretsIn } from "../init/folder-secrets.js";
-import { CONFIGURATION_FILE } from "../init/layout.js";
+import { type Finding, sentence } from "#common/health/finding";
+import { readableSecretsWarnings } from "#common/health/secret-warnings";
+import { readableSecrets } from "#common/readable-secrets";
+import { contextsPath, hasToken, readContexts } from "../../arguments/contexts.ts";
+import type { GlobalOptions } from "../../arguments/global-options.ts";
+import type { Terminal } from "../../terminal.ts";
+import { adminFolderInUse } from "../init/admin-in-use.ts";
+import { entriesOf, secretsIn } from "../init/folder-secrets.ts";
+import { CONFIGURATION_FILE } from "../init/layout.ts";
 
 /** Reports the secrets on this machine that the caller uses or keeps, and that every user can read. */
 export async function localSecretFindings(options: GlobalOptions, env: Terminal["env"]): Promise<Finding[]> {

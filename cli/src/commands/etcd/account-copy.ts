@@ -1,11 +1,11 @@
 import { isDeepStrictEqual } from "node:util";
-import type { Quorate, UserRole } from "@quorate/sdk";
-import { exitCodeOf } from "../../errors/cluster-error.js";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { hasCode } from "../../errors/has-code.js";
-import type { Accounts } from "./etcd-accounts.js";
-import type { EtcdAccess } from "./etcd-options.js";
-import { withRetry } from "./retry.js";
+import type { Quorate, UserRole } from "#sdk";
+import { exitCodeOf } from "../../errors/cluster-error.ts";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { hasCode } from "../../errors/has-code.ts";
+import type { Accounts } from "./etcd-accounts.ts";
+import type { EtcdAccess } from "./etcd-options.ts";
+import { withRetry } from "./retry.ts";
 
 /**
  * Copies etcd's roles and users, and keeps the copies up to date.

@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { writeBatch } from "./batch-writes.js";
-import { bytesOf, changeBatches } from "./change-batches.js";
-import type { EtcdChange } from "./etcd-watch.js";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import { writeBatch } from "./batch-writes.ts";
+import { bytesOf, changeBatches } from "./change-batches.ts";
+import type { EtcdChange } from "./etcd-watch.ts";
 
 const change = (key: string, bytes: number): EtcdChange => ({
   ...{ key: Buffer.from(key), value: new Uint8Array(bytes), lease: 0n },

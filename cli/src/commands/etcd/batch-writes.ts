@@ -1,8 +1,8 @@
-import type { QuorateErrorCode } from "@quorate/sdk";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { hasCode } from "../../errors/has-code.js";
-import { nameOfBytes } from "../keys/foreign-names.js";
-import type { EtcdChange } from "./etcd-watch.js";
+import type { QuorateErrorCode } from "#sdk";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { hasCode } from "../../errors/has-code.ts";
+import { nameOfBytes } from "../keys/foreign-names.ts";
+import type { EtcdChange } from "./etcd-watch.ts";
 
 const batchErrorCodes: readonly QuorateErrorCode[] = [
   ...(["TOO_LARGE", "INVALID_ARGUMENT", "PERMISSION_DENIED", "QUOTA_EXCEEDED", "SPACE_EXCEEDED"] as const),
@@ -39,7 +39,7 @@ export async function writeBatch(
 }
 
 async function failureOf({ key, value }: EtcdChange, cause: unknown): Promise<CommandFailure> {
-  const { exitCodeOf } = await import("../../errors/cluster-error.js");
+  const { exitCodeOf } = await import("../../errors/cluster-error.ts");
   const name = nameOfBytes(Buffer.from(key));
   const change = value === undefined ? `delete ${name}` : `copy ${name} (${value.length} bytes)`;
   const reason = cause instanceof Error ? cause.message : String(cause);

@@ -1,5 +1,5 @@
-import { TXN_BYTES_MAX, TXN_OPS_MAX } from "../keys/bounds.js";
-import type { EtcdChange } from "./etcd-watch.js";
+import { TXN_BYTES_MAX, TXN_OPS_MAX } from "../keys/bounds.ts";
+import type { EtcdChange } from "./etcd-watch.ts";
 
 /** The encoding overhead of one change in bytes, which counts towards etcd's request size limit. */
 const FRAMING_BYTES = 32;

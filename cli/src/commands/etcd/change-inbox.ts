@@ -1,5 +1,5 @@
-import { bytesOf } from "./change-batches.js";
-import type { EtcdChange, EtcdChanges } from "./etcd-watch.js";
+import { bytesOf } from "./change-batches.ts";
+import type { EtcdChange, EtcdChanges } from "./etcd-watch.ts";
 
 /** The maximum number and size of buffered changes. Reading from the watch pauses at either limit. */
 const WAITING_MAX = 100_000;

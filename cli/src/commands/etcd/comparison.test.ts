@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { differenceOf } from "./comparison.js";
+import { differenceOf } from "./comparison.ts";
 
 const value = Buffer.from("v");
 const original = { value, createRevision: 3n, modRevision: 7n, version: 5n, lease: 2n ** 63n - 1n };

@@ -1,9 +1,9 @@
-import type { KeyValue } from "@quorate/proto/etcd";
-import type { Entry, Quorate } from "@quorate/sdk";
-import { bytesOfName, nameOfBytes, wholeStore } from "../keys/foreign-names.js";
-import type { EtcdClient } from "./etcd-client.js";
-import { rangeBelow } from "./key-range.js";
-import { isMirrorKey, mirrorKeys } from "./mirror-side.js";
+import type { KeyValue } from "#proto/etcd";
+import type { Entry, Quorate } from "#sdk";
+import { bytesOfName, nameOfBytes, wholeStore } from "../keys/foreign-names.ts";
+import type { EtcdClient } from "./etcd-client.ts";
+import { rangeBelow } from "./key-range.ts";
+import { isMirrorKey, mirrorKeys } from "./mirror-side.ts";
 
 /** Keys in which two stores differ. */
 export interface Differing {

@@ -1,9 +1,9 @@
-import { Auth, etcdServiceDefinition, type Permission, Permission_Type as Type } from "@quorate/proto/etcd";
-import type { Right, RoleRule, UserRole } from "@quorate/sdk";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { escapedBytes, nameOfBytes } from "../keys/foreign-names.js";
-import type { EtcdConnection } from "./etcd-connection.js";
+import { Auth, etcdServiceDefinition, type Permission, Permission_Type as Type } from "#proto/etcd";
+import type { Right, RoleRule, UserRole } from "#sdk";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import { escapedBytes, nameOfBytes } from "../keys/foreign-names.ts";
+import type { EtcdConnection } from "./etcd-connection.ts";
 
 const { authStatus, roleGet, roleList, userGet, userList } = etcdServiceDefinition(Auth);
 
@@ -71,7 +71,7 @@ export function ruleOf({
   const path = pathOf(key.length === 0 ? zero : Buffer.from(key), Buffer.from(rangeEnd));
   return path === undefined
     ? undefined
-    : { rights: rightsOfTypes[permType], path, recursive: false, deny: false };
+    : { rights: rightsOfTypes[permType] ?? [], path, recursive: false, deny: false };
 }
 
 const zero = Buffer.from([0]);

@@ -1,7 +1,7 @@
 import { Client, credentials } from "@grpc/grpc-js";
-import { hostOf } from "@quorate/common/address";
-import { expectedServer, renewingCredentials } from "@quorate/proto/etcd";
-import type { EtcdAccess } from "./etcd-options.js";
+import { hostOf } from "#common/address";
+import { expectedServer, renewingCredentials } from "#proto/etcd";
+import type { EtcdAccess } from "./etcd-options.ts";
 
 /** etcd's responses have no size limit. Like etcdctl and the SDK, the client ignores `http_proxy`. */
 const options = {

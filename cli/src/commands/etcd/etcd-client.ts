@@ -12,11 +12,11 @@ import {
   Watch,
   type WatchRequest,
   type WatchResponse,
-} from "@quorate/proto/etcd";
-import type { LeaseId } from "@quorate/sdk";
-import { EtcdConnection } from "./etcd-connection.js";
-import type { EtcdAccess } from "./etcd-options.js";
-import { type KeyRange, keyAfter, single } from "./key-range.js";
+} from "#proto/etcd";
+import type { LeaseId } from "#sdk";
+import { EtcdConnection } from "./etcd-connection.ts";
+import type { EtcdAccess } from "./etcd-options.ts";
+import { type KeyRange, keyAfter, single } from "./key-range.ts";
 
 const kv = etcdServiceDefinition(KV);
 const { leaseGrant, leaseKeepAlive, leaseLeases, leaseRevoke, leaseTimeToLive } =

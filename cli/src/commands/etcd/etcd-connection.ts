@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, type ClientDuplexStream, Metadata, type ServiceError, status } from "@grpc/grpc-js";
-import { Auth, etcdServiceDefinition, type GrpcMethod } from "@quorate/proto/etcd";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { clientOf, reasonIn } from "./etcd-channel.js";
-import type { EtcdAccess } from "./etcd-options.js";
+import { Auth, etcdServiceDefinition, type GrpcMethod } from "#proto/etcd";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import { clientOf, reasonIn } from "./etcd-channel.ts";
+import type { EtcdAccess } from "./etcd-options.ts";
 
 const { authenticate } = etcdServiceDefinition(Auth);
 

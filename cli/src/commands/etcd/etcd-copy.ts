@@ -1,7 +1,7 @@
-import { ChangeInbox } from "./change-inbox.js";
-import type { EtcdClient } from "./etcd-client.js";
-import { type EtcdChange, type EtcdChanges, EtcdWatch, putOf } from "./etcd-watch.js";
-import type { KeyRange } from "./key-range.js";
+import { ChangeInbox } from "./change-inbox.ts";
+import type { EtcdClient } from "./etcd-client.ts";
+import { type EtcdChange, type EtcdChanges, EtcdWatch, putOf } from "./etcd-watch.ts";
+import type { KeyRange } from "./key-range.ts";
 
 /** The interval between watch progress requests, in milliseconds. */
 const POLL_MS = 500;

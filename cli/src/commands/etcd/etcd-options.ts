@@ -1,15 +1,15 @@
 import { createSecureContext, type SecureContext } from "node:tls";
-import { requiresTls } from "@quorate/common/endpoint-list";
-import { parseEndpoints } from "../../arguments/endpoints.js";
-import { currentTls, readGlobalOptions } from "../../arguments/global-options.js";
-import type { Options } from "../../arguments/option.js";
-import { resolveConnection } from "../../client/reserved.js";
-import { isLoopback } from "../../cluster/node-addresses.js";
-import type { CommandContext } from "../../command.js";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { type PemKind, readPem } from "../../files/pem.js";
-import { rereading } from "../../files/rereading.js";
+import { requiresTls } from "#common/endpoint-list";
+import { parseEndpoints } from "../../arguments/endpoints.ts";
+import { currentTls, readGlobalOptions } from "../../arguments/global-options.ts";
+import type { Options } from "../../arguments/option.ts";
+import { resolveConnection } from "../../client/reserved.ts";
+import { isLoopback } from "../../cluster/node-addresses.ts";
+import type { CommandContext } from "../../command.ts";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import { type PemKind, readPem } from "../../files/pem.ts";
+import { rereading } from "../../files/rereading.ts";
 
 /** Connection settings for an etcd cluster. */
 export interface EtcdAccess {

@@ -1,11 +1,11 @@
-import type { RangeRequest, RequestOp, TxnResponse } from "@quorate/proto/etcd";
-import { TXN_OPS_MAX } from "../keys/bounds.js";
-import { ChangeInbox } from "./change-inbox.js";
-import type { CopyLease } from "./copy-lease.js";
-import { type EtcdClient, rangeRequest } from "./etcd-client.js";
-import { type EtcdChange, EtcdWatch, putOf } from "./etcd-watch.js";
-import { type KeyRange, single } from "./key-range.js";
-import { type Checkpoint, isLeased, type MirrorKeys, type MirrorSide, POLL_MS } from "./mirror-side.js";
+import type { RangeRequest, RequestOp, TxnResponse } from "#proto/etcd";
+import { TXN_OPS_MAX } from "../keys/bounds.ts";
+import { ChangeInbox } from "./change-inbox.ts";
+import type { CopyLease } from "./copy-lease.ts";
+import { type EtcdClient, rangeRequest } from "./etcd-client.ts";
+import { type EtcdChange, EtcdWatch, putOf } from "./etcd-watch.ts";
+import { type KeyRange, single } from "./key-range.ts";
+import { type Checkpoint, isLeased, type MirrorKeys, type MirrorSide, POLL_MS } from "./mirror-side.ts";
 
 /**
  * The etcd side of the mirror. Its watch delivers whole revisions, so a revision that writes the checkpoint

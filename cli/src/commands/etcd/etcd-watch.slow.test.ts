@@ -6,6 +6,7 @@ import {
   type ServerDuplexStream,
   status,
 } from "@grpc/grpc-js";
+import { afterEach, expect, it, vi } from "vitest";
 import {
   Auth,
   etcdServiceDefinition,
@@ -15,11 +16,10 @@ import {
   Watch,
   type WatchRequest,
   type WatchResponse,
-} from "@quorate/proto/etcd";
-import { afterEach, expect, it, vi } from "vitest";
-import { EtcdClient } from "./etcd-client.js";
-import { EtcdWatch } from "./etcd-watch.js";
-import { rangeBelow } from "./key-range.js";
+} from "#proto/etcd";
+import { EtcdClient } from "./etcd-client.ts";
+import { EtcdWatch } from "./etcd-watch.ts";
+import { rangeBelow } from "./key-range.ts";
 
 type Stream = ServerDuplexStream<WatchRequest, WatchResponse>;
 

@@ -5,12 +5,12 @@ import {
   type KeyValue,
   type WatchRequest,
   type WatchResponse,
-} from "@quorate/proto/etcd";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import type { EtcdClient, WatchStream } from "./etcd-client.js";
-import { isStaleToken } from "./etcd-connection.js";
-import type { KeyRange } from "./key-range.js";
+} from "#proto/etcd";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import type { EtcdClient, WatchStream } from "./etcd-client.ts";
+import { isStaleToken } from "./etcd-connection.ts";
+import type { KeyRange } from "./key-range.ts";
 
 /** A put or delete of one etcd key. */
 export interface EtcdChange {

@@ -1,11 +1,11 @@
-import type { Quorate } from "@quorate/sdk";
-import type { CommandContext } from "../../command.js";
-import { keyProgress } from "../../output/progress.js";
-import { count } from "../../output/quantity.js";
-import { type Comparison, type ComparisonScope, compareWithEtcd, EXAMPLES_MAX } from "./comparison.js";
-import type { EtcdClient } from "./etcd-client.js";
-import type { EtcdCopy } from "./etcd-copy.js";
-import { rangeBelow } from "./key-range.js";
+import type { Quorate } from "#sdk";
+import type { CommandContext } from "../../command.ts";
+import { keyProgress } from "../../output/progress.ts";
+import { count } from "../../output/quantity.ts";
+import { type Comparison, type ComparisonScope, compareWithEtcd, EXAMPLES_MAX } from "./comparison.ts";
+import type { EtcdClient } from "./etcd-client.ts";
+import type { EtcdCopy } from "./etcd-copy.ts";
+import { rangeBelow } from "./key-range.ts";
 
 /**
  * The maximum number of comparison attempts. A comparison is retried if etcd compacts the compared revision

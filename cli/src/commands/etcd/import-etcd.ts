@@ -1,9 +1,9 @@
-import { wholeNumber } from "../../arguments/whole-number.js";
-import { withClient } from "../../client/client.js";
-import { defineCommand } from "../../command.js";
-import { count } from "../../output/quantity.js";
-import { bothSides, etcdOptions, onlyEtcdHasCertificates, raiseByOption } from "./etcd-options.js";
-import { directoryOf } from "./key-range.js";
+import { wholeNumber } from "../../arguments/whole-number.ts";
+import { withClient } from "../../client/client.ts";
+import { defineCommand } from "../../command.ts";
+import { count } from "../../output/quantity.ts";
+import { bothSides, etcdOptions, onlyEtcdHasCertificates, raiseByOption } from "./etcd-options.ts";
+import { directoryOf } from "./key-range.ts";
 
 /** `quorate import etcd`: migrates a live etcd cluster. */
 export const importEtcd = defineCommand({
@@ -37,8 +37,8 @@ export const importEtcd = defineCommand({
     const raisedBy = wholeNumber("raise-by", raiseBy, 0) ?? 0;
     const { access, to } = await bothSides(given, context);
     const [{ EtcdClient }, { passwordAdvice, runImport }] = await Promise.all([
-      import("./etcd-client.js"),
-      import("./etcd-import.js"),
+      import("./etcd-client.ts"),
+      import("./etcd-import.ts"),
     ]);
     const report = await withClient(to, { session: "lasting", uploads: true }, async (client) => {
       using etcd = new EtcdClient(access, to.options.timeoutMs);

@@ -1,8 +1,8 @@
-import type { ImportedLease, Quorate } from "@quorate/sdk";
-import { hasCode } from "../../errors/has-code.js";
-import { span } from "../../output/quantity.js";
-import { type EtcdClient, leaseIdOf } from "./etcd-client.js";
-import { withRetry } from "./retry.js";
+import type { ImportedLease, Quorate } from "#sdk";
+import { hasCode } from "../../errors/has-code.ts";
+import { span } from "../../output/quantity.ts";
+import { type EtcdClient, leaseIdOf } from "./etcd-client.ts";
+import { withRetry } from "./retry.ts";
 
 /** The minimum TTL of a lease while the import runs, and the renewal interval, in milliseconds. */
 const HELD_MS = 3_600_000;

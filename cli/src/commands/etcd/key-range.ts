@@ -1,4 +1,4 @@
-import { bytesOfName, nameOfBytes } from "../keys/foreign-names.js";
+import { bytesOfName, nameOfBytes } from "../keys/foreign-names.ts";
 
 /** A range of raw etcd keys, from `key` (inclusive) to `end` (exclusive). */
 export interface KeyRange {

@@ -1,10 +1,10 @@
-import type { Quorate } from "@quorate/sdk";
-import { hasCode } from "../../errors/has-code.js";
-import { nameOfBytes } from "../keys/foreign-names.js";
-import { COPY_LEASE_TTL_MS, type LeaseStore } from "./copy-lease.js";
-import type { EtcdClient } from "./etcd-client.js";
-import { single } from "./key-range.js";
-import { withRetry } from "./retry.js";
+import type { Quorate } from "#sdk";
+import { hasCode } from "../../errors/has-code.ts";
+import { nameOfBytes } from "../keys/foreign-names.ts";
+import { COPY_LEASE_TTL_MS, type LeaseStore } from "./copy-lease.ts";
+import type { EtcdClient } from "./etcd-client.ts";
+import { single } from "./key-range.ts";
+import { withRetry } from "./retry.ts";
 
 /** Returns a LeaseStore backed by the Quorate cluster. */
 export function clusterLeases(client: Quorate, markerKey: Buffer): LeaseStore {

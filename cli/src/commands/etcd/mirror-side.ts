@@ -1,5 +1,5 @@
-import type { EtcdChange } from "./etcd-watch.js";
-import { rangeBelow } from "./key-range.js";
+import type { EtcdChange } from "./etcd-watch.ts";
+import { rangeBelow } from "./key-range.ts";
 
 /** The interval at which each side is polled regardless of watch events, in milliseconds. */
 export const POLL_MS = 1_000;

@@ -1,24 +1,24 @@
-import type { op, Quorate } from "@quorate/sdk";
-import { wholeNumber } from "../../arguments/whole-number.js";
-import { withClient } from "../../client/client.js";
-import { type CommandContext, defineCommand } from "../../command.js";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { hasCode } from "../../errors/has-code.js";
-import { keyProgress } from "../../output/progress.js";
-import { count } from "../../output/quantity.js";
-import { untilInterrupted } from "../../signals/interruption.js";
-import { nameOfBytes } from "../keys/foreign-names.js";
-import { CopyLease } from "./copy-lease.js";
-import type { EtcdClient } from "./etcd-client.js";
-import { bothSides, etcdOptions, onlyEtcdHasCertificates, raiseByOption } from "./etcd-options.js";
-import { directoryOf, rangeBelow, single } from "./key-range.js";
-import { clusterLeases, etcdLeases } from "./lease-stores.js";
-import { type MirrorKeys, mirrorKeys, placeOf } from "./mirror-side.js";
-import type { Direction } from "./mirroring.js";
-import { withRetry } from "./retry.js";
-import { type CopyLeases, RewritingTarget } from "./rewriting-target.js";
-import { checkEmpty, checkOther, checkProtected } from "./target-checks.js";
+import type { op, Quorate } from "#sdk";
+import { wholeNumber } from "../../arguments/whole-number.ts";
+import { withClient } from "../../client/client.ts";
+import { type CommandContext, defineCommand } from "../../command.ts";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import { hasCode } from "../../errors/has-code.ts";
+import { keyProgress } from "../../output/progress.ts";
+import { count } from "../../output/quantity.ts";
+import { untilInterrupted } from "../../signals/interruption.ts";
+import { nameOfBytes } from "../keys/foreign-names.ts";
+import { CopyLease } from "./copy-lease.ts";
+import type { EtcdClient } from "./etcd-client.ts";
+import { bothSides, etcdOptions, onlyEtcdHasCertificates, raiseByOption } from "./etcd-options.ts";
+import { directoryOf, rangeBelow, single } from "./key-range.ts";
+import { clusterLeases, etcdLeases } from "./lease-stores.ts";
+import { type MirrorKeys, mirrorKeys, placeOf } from "./mirror-side.ts";
+import type { Direction } from "./mirroring.ts";
+import { withRetry } from "./retry.ts";
+import { type CopyLeases, RewritingTarget } from "./rewriting-target.ts";
+import { checkEmpty, checkOther, checkProtected } from "./target-checks.ts";
 
 /** `quorate mirror`: synchronizes etcd and this cluster in both directions. */
 export const mirror = defineCommand({
@@ -44,8 +44,8 @@ export const mirror = defineCommand({
     const raisedBy = wholeNumber("raise-by", raiseBy, 0) ?? 0;
     const { access, to } = await bothSides(given, context);
     const [{ EtcdClient }, { op: operations }] = await Promise.all([
-      import("./etcd-client.js"),
-      import("@quorate/sdk"),
+      import("./etcd-client.ts"),
+      import("#sdk"),
     ]);
     await withClient(to, { session: "lasting", uploads: true }, async (client) => {
       using etcd = new EtcdClient(access, to.options.timeoutMs);
@@ -123,7 +123,7 @@ async function startOf(
       );
     });
   }
-  const { EtcdCopy } = await import("./etcd-copy.js");
+  const { EtcdCopy } = await import("./etcd-copy.ts");
   using copy = new EtcdCopy(
     etcd,
     rangeBelow(path),
@@ -138,8 +138,8 @@ async function startOf(
     // Keys that exist only in this cluster may have been created here or deleted in etcd; only the user can
     // decide.
     const [{ compareWithEtcd }, { someOf }] = await Promise.all([
-      import("./comparison.js"),
-      import("./final-comparison.js"),
+      import("./comparison.ts"),
+      import("./final-comparison.ts"),
     ]);
     const scope = { path, revision: copy.revision, isPreserved: false };
     const { surplus } = await compareWithEtcd(client, etcd, scope, keyProgress(terminal, "compared"));
@@ -180,9 +180,9 @@ async function run(
   { terminal }: CommandContext,
 ): Promise<readonly [toStore: number, toEtcd: number]> {
   const [{ EtcdSide }, { StoreSide }, { mirrorBothWays }] = await Promise.all([
-    import("./etcd-side.js"),
-    import("./store-side.js"),
-    import("./mirroring.js"),
+    import("./etcd-side.ts"),
+    import("./store-side.ts"),
+    import("./mirroring.ts"),
   ]);
   try {
     await using etcdLease = new CopyLease(etcdLeases(etcd, keys.marker));

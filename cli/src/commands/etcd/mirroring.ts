@@ -1,7 +1,7 @@
-import { writeBatch } from "./batch-writes.js";
-import { changeBatches } from "./change-batches.js";
-import type { EtcdChange } from "./etcd-watch.js";
-import { isMirrorKey, type MirrorKeys, type MirrorSide } from "./mirror-side.js";
+import { writeBatch } from "./batch-writes.ts";
+import { changeBatches } from "./change-batches.ts";
+import type { EtcdChange } from "./etcd-watch.ts";
+import { isMirrorKey, type MirrorKeys, type MirrorSide } from "./mirror-side.ts";
 
 /**
  * The interval for writing a checkpoint when idle, in milliseconds, so that a restarted mirror does not

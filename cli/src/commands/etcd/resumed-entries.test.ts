@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { isResumedEntry } from "./resumed-entries.js";
+import { isResumedEntry } from "./resumed-entries.ts";
 
 it.each([
   ["an etcd lease ID", "/e/694d9a3c1b2f7c05", 7n, 2, true],

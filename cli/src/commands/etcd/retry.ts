@@ -1,5 +1,5 @@
-import type { QuorateErrorCode } from "@quorate/sdk";
-import { hasCode } from "../../errors/has-code.js";
+import type { QuorateErrorCode } from "#sdk";
+import { hasCode } from "../../errors/has-code.ts";
 
 /**
  * How long a request is retried while the cluster is unavailable, such as after a leader failure, in

@@ -1,10 +1,10 @@
-import type { LeaseId, op, Quorate, TxnOp } from "@quorate/sdk";
-import { nameOfBytes } from "../keys/foreign-names.js";
-import { writeBatch } from "./batch-writes.js";
-import { changeBatches } from "./change-batches.js";
-import type { CopyTarget } from "./etcd-copy.js";
-import type { EtcdChange } from "./etcd-watch.js";
-import { withRetry } from "./retry.js";
+import type { LeaseId, op, Quorate, TxnOp } from "#sdk";
+import { nameOfBytes } from "../keys/foreign-names.ts";
+import { writeBatch } from "./batch-writes.ts";
+import { changeBatches } from "./change-batches.ts";
+import type { CopyTarget } from "./etcd-copy.ts";
+import type { EtcdChange } from "./etcd-watch.ts";
+import { withRetry } from "./retry.ts";
 
 /** Decides which lease each copied key is attached to. */
 export interface CopyLeases {

@@ -1,10 +1,10 @@
-import type { Entry, op, Quorate, Watch, WatchEvent, WatchProgress } from "@quorate/sdk";
-import { bytesOfName, nameOfBytes, wholeStore } from "../keys/foreign-names.js";
-import { ChangeInbox } from "./change-inbox.js";
-import type { CopyLease } from "./copy-lease.js";
-import type { EtcdChange, EtcdChanges } from "./etcd-watch.js";
-import { type Checkpoint, isLeased, type MirrorKeys, type MirrorSide, POLL_MS } from "./mirror-side.js";
-import { withRetry } from "./retry.js";
+import type { Entry, op, Quorate, Watch, WatchEvent, WatchProgress } from "#sdk";
+import { bytesOfName, nameOfBytes, wholeStore } from "../keys/foreign-names.ts";
+import { ChangeInbox } from "./change-inbox.ts";
+import type { CopyLease } from "./copy-lease.ts";
+import type { EtcdChange, EtcdChanges } from "./etcd-watch.ts";
+import { type Checkpoint, isLeased, type MirrorKeys, type MirrorSide, POLL_MS } from "./mirror-side.ts";
+import { withRetry } from "./retry.ts";
 
 /** The Quorate side of the mirror. The mirror's own transactions are those that wrote the checkpoint key. */
 export class StoreSide implements MirrorSide, AsyncDisposable {

@@ -1,5 +1,5 @@
-import { count } from "@quorate/common/format";
-import type { AuditedChange, Quorate } from "@quorate/sdk";
+import { count } from "#common/format";
+import type { AuditedChange, Quorate } from "#sdk";
 
 /** Which changes to look for. */
 export interface AuditQuery {

@@ -1,17 +1,17 @@
-import type { AuditedChange, Quorate } from "@quorate/sdk";
-import { withoutSlash } from "../../arguments/option.js";
-import { wholeNumber } from "../../arguments/whole-number.js";
-import { withClient } from "../../client/client.js";
-import { type ReachedMember, reachMembers } from "../../cluster/member-endpoints.js";
-import { type CommandContext, defineCommand } from "../../command.js";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { hasCode } from "../../errors/has-code.js";
-import { valueLine } from "../../output/entry.js";
-import { tableLines } from "../../output/table.js";
-import { type AuditQuery, latestChanges, type NodeAudit, searchNode } from "./audit-search.js";
-import { RECURSIVE_HINT } from "./change-log.js";
-import { sinceMsOf, sinceOption } from "./since-option.js";
+import type { AuditedChange, Quorate } from "#sdk";
+import { withoutSlash } from "../../arguments/option.ts";
+import { wholeNumber } from "../../arguments/whole-number.ts";
+import { withClient } from "../../client/client.ts";
+import { type ReachedMember, reachMembers } from "../../cluster/member-endpoints.ts";
+import { type CommandContext, defineCommand } from "../../command.ts";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import { hasCode } from "../../errors/has-code.ts";
+import { valueLine } from "../../output/entry.ts";
+import { tableLines } from "../../output/table.ts";
+import { type AuditQuery, latestChanges, type NodeAudit, searchNode } from "./audit-search.ts";
+import { RECURSIVE_HINT } from "./change-log.ts";
+import { sinceMsOf, sinceOption } from "./since-option.ts";
 
 const LIMIT_USUAL = 20;
 /** Milliseconds between two reports of a long search's progress. */

@@ -1,14 +1,14 @@
-import { isoTime } from "@quorate/common/iso-time";
-import { shellWord } from "@quorate/common/shell-word";
-import { decodeValue } from "@quorate/common/text-encoding";
-import type { Entry, Quorate, WatchEvent } from "@quorate/sdk";
-import { isSelected } from "../../arguments/prefix.js";
-import type { CommandContext } from "../../command.js";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { changeJson, entryJson, valueJson, valueLine, valueOnScreen } from "../../output/entry.js";
-import { historyJson } from "../../output/json.js";
-import { type RevisionRange, readPastChanges } from "./subtree-history.js";
+import { isoTime } from "#common/iso-time";
+import { shellWord } from "#common/shell-word";
+import { decodeValue } from "#common/text-encoding";
+import type { Entry, Quorate, WatchEvent } from "#sdk";
+import { isSelected } from "../../arguments/prefix.ts";
+import type { CommandContext } from "../../command.ts";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import { changeJson, entryJson, valueJson, valueLine, valueOnScreen } from "../../output/entry.ts";
+import { historyJson } from "../../output/json.ts";
+import { type RevisionRange, readPastChanges } from "./subtree-history.ts";
 
 /** A hint appended when a single key has no changes, since the user may have meant its subtree. */
 export const RECURSIVE_HINT = "; add --recursive to include the keys below it";
@@ -36,7 +36,7 @@ export async function printChanges(
 ): Promise<void> {
   const { path, sinceMs } = query;
   const fromRevision = query.fromRevision ?? (await oldestRevision(client, query, context));
-  const { patchBetween } = await import("./patch.js");
+  const { patchBetween } = await import("./patch.ts");
   const list = context.output.list("versions");
   let printed = 0;
   let hasUntimed = false;

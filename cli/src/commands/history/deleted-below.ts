@@ -1,7 +1,7 @@
-import { type Deletion, DeletionFinder, type FoundDeletions } from "@quorate/common/deletions";
-import { shellWord } from "@quorate/common/shell-word";
-import type { Quorate, WatchEvent, WatchProgress } from "@quorate/sdk";
-import { count } from "../../output/quantity.js";
+import { type Deletion, DeletionFinder, type FoundDeletions } from "#common/deletions";
+import { shellWord } from "#common/shell-word";
+import type { Quorate, WatchEvent, WatchProgress } from "#sdk";
+import { count } from "../../output/quantity.ts";
 
 /**
  * The timeout for finding a node that serves the history, in milliseconds. The history only adds a hint to
@@ -31,7 +31,7 @@ export async function deletedBelow(client: Quorate, path: string): Promise<strin
 
 /** Searches the retained history. */
 async function deletionsBelow(client: Quorate, path: string): Promise<FoundDeletions> {
-  const { Compacted } = await import("@quorate/sdk");
+  const { Compacted } = await import("#sdk");
   try {
     return await deletionsSince(client, path, 1);
   } catch (error) {

@@ -1,14 +1,14 @@
-import type { Entry, Quorate } from "@quorate/sdk";
-import { wholeNumber } from "../../arguments/whole-number.js";
-import { withClient } from "../../client/client.js";
-import { defineCommand } from "../../command.js";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { hasCode } from "../../errors/has-code.js";
-import { escapeLine } from "../../output/control-characters.js";
-import { valueOnScreen } from "../../output/entry.js";
-import type { Terminal } from "../../terminal.js";
-import { bytesOfName } from "../keys/foreign-names.js";
+import type { Entry, Quorate } from "#sdk";
+import { wholeNumber } from "../../arguments/whole-number.ts";
+import { withClient } from "../../client/client.ts";
+import { defineCommand } from "../../command.ts";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import { hasCode } from "../../errors/has-code.ts";
+import { escapeLine } from "../../output/control-characters.ts";
+import { valueOnScreen } from "../../output/entry.ts";
+import type { Terminal } from "../../terminal.ts";
+import { bytesOfName } from "../keys/foreign-names.ts";
 
 /** `quorate diff PATH`: shows the last change to a key, or how a subtree differs between two revisions. */
 export const diff = defineCommand({
@@ -34,7 +34,7 @@ export const diff = defineCommand({
     const newer = wholeNumber("to", to, 1);
     const older = wholeNumber("from", from, 1);
     const { output, terminal } = context;
-    const { patchBetween } = await import("./patch.js");
+    const { patchBetween } = await import("./patch.ts");
     const comparing = withClient(context, { session: "none" }, async (client) => {
       const last = key === "/" ? undefined : await client.get(key, { revision: newer });
       const revision = older ?? (last === undefined ? undefined : last.modRevision - 1);
@@ -115,7 +115,7 @@ async function* pairByPath(
 
 /** As in diff(1), a failed read must not exit with the code that means a difference. */
 async function rethrowReadError(error: unknown): Promise<never> {
-  const { exitCodeOf } = await import("../../errors/cluster-error.js");
+  const { exitCodeOf } = await import("../../errors/cluster-error.ts");
   if (exitCodeOf(error) !== exitCode.failed || !(error instanceof Error)) throw error;
   throw new CommandFailure(exitCode.usage, error.message, { cause: error });
 }

@@ -1,17 +1,17 @@
-import { isoTime } from "@quorate/common/iso-time";
-import type { Version } from "@quorate/sdk";
-import { wholeNumber } from "../../arguments/whole-number.js";
-import { withClient } from "../../client/client.js";
-import { defineCommand } from "../../command.js";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { changeJson, entryJson, valueLine } from "../../output/entry.js";
-import { historyJson } from "../../output/json.js";
-import { patternHint } from "../keys/not-found.js";
-import { auditHint, printChanges, RECURSIVE_HINT } from "./change-log.js";
-import { deletedBelow } from "./deleted-below.js";
-import { sinceMsOf, sinceOption } from "./since-option.js";
-import type { RevisionRange } from "./subtree-history.js";
+import { isoTime } from "#common/iso-time";
+import type { Version } from "#sdk";
+import { wholeNumber } from "../../arguments/whole-number.ts";
+import { withClient } from "../../client/client.ts";
+import { defineCommand } from "../../command.ts";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import { changeJson, entryJson, valueLine } from "../../output/entry.ts";
+import { historyJson } from "../../output/json.ts";
+import { patternHint } from "../keys/not-found.ts";
+import { auditHint, printChanges, RECURSIVE_HINT } from "./change-log.ts";
+import { deletedBelow } from "./deleted-below.ts";
+import { sinceMsOf, sinceOption } from "./since-option.ts";
+import type { RevisionRange } from "./subtree-history.ts";
 
 /** `quorate history PATH`: prints the versions of a key, oldest first, one per line. */
 export const history = defineCommand({

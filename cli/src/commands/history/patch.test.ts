@@ -1,6 +1,6 @@
 import { applyPatch } from "diff";
 import { describe, expect, it } from "vitest";
-import { patchBetween } from "./patch.js";
+import { patchBetween } from "./patch.ts";
 
 const names = ["a", "b"] as const;
 const lines = (count: number, text: string): string =>

@@ -1,14 +1,14 @@
-import { type Lifetime, lifetimeOfCopy, rollbackRules } from "@quorate/common/backup/copy-plan";
-import type { Entry, Quorate } from "@quorate/sdk";
-import { fenceOptions, readFence } from "../../arguments/fence-options.js";
-import { wholeNumber } from "../../arguments/whole-number.js";
-import { withClient } from "../../client/client.js";
-import { defineCommand } from "../../command.js";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { historyJson } from "../../output/json.js";
-import { copyTarget } from "../keys/copy-target.js";
-import { deletedBelow } from "./deleted-below.js";
+import { type Lifetime, lifetimeOfCopy, rollbackRules } from "#common/backup/copy-plan";
+import type { Entry, Quorate } from "#sdk";
+import { fenceOptions, readFence } from "../../arguments/fence-options.ts";
+import { wholeNumber } from "../../arguments/whole-number.ts";
+import { withClient } from "../../client/client.ts";
+import { defineCommand } from "../../command.ts";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import { historyJson } from "../../output/json.ts";
+import { copyTarget } from "../keys/copy-target.ts";
+import { deletedBelow } from "./deleted-below.ts";
 
 /** `quorate rollback KEY`: restores an earlier value of a key, unless the key is modified concurrently. */
 export const rollback = defineCommand({

@@ -1,6 +1,6 @@
-import { parseTime, timeExamples } from "@quorate/common/point-in-time";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
+import { parseTime, timeExamples } from "#common/point-in-time";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
 
 /** The option `--since` of the commands that list changes. */
 export const sinceOption = {

@@ -1,4 +1,4 @@
-import type { Quorate, WatchEvent, WatchProgress } from "@quorate/sdk";
+import type { Quorate, WatchEvent, WatchProgress } from "#sdk";
 
 /** The revisions to read. Without `fromRevision`, history begins at the oldest retained revision. */
 export interface RevisionRange {

@@ -1,11 +1,11 @@
 import { join } from "node:path";
-import { CONFIG_DIR } from "@quorate/common/path-placeholders";
-import { type Contexts, readContexts, writeContexts } from "../../arguments/contexts.js";
-import { adjacentAddresses } from "../../cluster/node-addresses.js";
-import type { Terminal } from "../../terminal.js";
-import { authorities } from "../cert/files.js";
-import { type ClusterPlan, nodesOf } from "./cluster-plan.js";
-import { CONTEXTS_FILE } from "./layout.js";
+import { CONFIG_DIR } from "#common/path-placeholders";
+import { type Contexts, readContexts, writeContexts } from "../../arguments/contexts.ts";
+import { adjacentAddresses } from "../../cluster/node-addresses.ts";
+import type { Terminal } from "../../terminal.ts";
+import { authorities } from "../cert/files.ts";
+import { type ClusterPlan, nodesOf } from "./cluster-plan.ts";
+import { CONTEXTS_FILE } from "./layout.ts";
 
 const CONTEXT_NAME = "admin";
 

@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { contextsPath } from "../../arguments/contexts.js";
-import type { Terminal } from "../../terminal.js";
-import { PLAN_FILE } from "./layout.js";
+import { contextsPath } from "../../arguments/contexts.ts";
+import type { Terminal } from "../../terminal.ts";
+import { PLAN_FILE } from "./layout.ts";
 
 /** Returns the administrator's folder from `quorate init`, if the contexts in use are in one. */
 export function adminFolderInUse(env: Terminal["env"]): string | undefined {

@@ -1,18 +1,18 @@
 import { randomUUID } from "node:crypto";
 import { copyFileSync, existsSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { syncPath } from "@quorate/common/sync-path";
-import { tokenInFile } from "@quorate/common/variables";
-import { IGNORE_FILE, ignoreNewFolder } from "../../files/git-ignore.js";
-import { fillNewFolders, writePrivateFile } from "../../files/new-folders.js";
-import { randomToken } from "../auth/random-token.js";
-import { checkAuthorities } from "../cert/files.js";
-import { distinctHosts } from "../cert/hosts.js";
-import { AUTHORITY_DAYS, createAuthorities } from "../cert/init.js";
-import { AdminContext } from "./admin-context.js";
-import { type ClusterPlan, nodesOf, readPlan, withAddedNodes, writePlan } from "./cluster-plan.js";
-import type { FoldersRequest } from "./folders-request.js";
-import { ADMIN_FOLDER, ROOT_TOKEN_FILE } from "./layout.js";
+import { syncPath } from "#common/sync-path";
+import { tokenInFile } from "#common/variables";
+import { IGNORE_FILE, ignoreNewFolder } from "../../files/git-ignore.ts";
+import { fillNewFolders, writePrivateFile } from "../../files/new-folders.ts";
+import { randomToken } from "../auth/random-token.ts";
+import { checkAuthorities } from "../cert/files.ts";
+import { distinctHosts } from "../cert/hosts.ts";
+import { AUTHORITY_DAYS, createAuthorities } from "../cert/init.ts";
+import { AdminContext } from "./admin-context.ts";
+import { type ClusterPlan, nodesOf, readPlan, withAddedNodes, writePlan } from "./cluster-plan.ts";
+import type { FoldersRequest } from "./folders-request.ts";
+import { ADMIN_FOLDER, ROOT_TOKEN_FILE } from "./layout.ts";
 import {
   certify,
   configurationOf,
@@ -20,9 +20,9 @@ import {
   reviseConfiguration,
   warnOfOwnOptions,
   writeConfiguration,
-} from "./node-folder.js";
-import { checkNodes, type PlannedNode } from "./planned-nodes.js";
-import { sharedHosts } from "./shared-hosts.js";
+} from "./node-folder.ts";
+import { checkNodes, type PlannedNode } from "./planned-nodes.ts";
+import { sharedHosts } from "./shared-hosts.ts";
 
 /** The files of a node to which the operator may have added the CAs of clients. */
 const TRUST_FILES = ["client-ca.pem", "client-crl.pem"];

@@ -1,11 +1,11 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { writeAtomic } from "../../files/atomic-write.js";
-import { textIn } from "../../files/text.js";
-import { ADMIN_FOLDER, PLAN_FILE } from "./layout.js";
-import { checkNodes, nodeText, type PlannedNode, parseNodes } from "./planned-nodes.js";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import { writeAtomic } from "../../files/atomic-write.ts";
+import { textIn } from "../../files/text.ts";
+import { ADMIN_FOLDER, PLAN_FILE } from "./layout.ts";
+import { checkNodes, nodeText, type PlannedNode, parseNodes } from "./planned-nodes.ts";
 
 /** The settings that all nodes of a cluster share. */
 export interface ClusterPlan {

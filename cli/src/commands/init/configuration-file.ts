@@ -1,9 +1,9 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import type { Document } from "yaml";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { keepOwner, writeAtomic } from "../../files/atomic-write.js";
-import { textIn } from "../../files/text.js";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import { keepOwner, writeAtomic } from "../../files/atomic-write.ts";
+import { textIn } from "../../files/text.ts";
 
 /** Server options by name, as the server reads them: a list is joined with commas. */
 export type OptionTexts = ReadonlyMap<string, string>;

@@ -1,6 +1,6 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import { ROOT_TOKEN_FILE } from "./layout.js";
+import { ROOT_TOKEN_FILE } from "./layout.ts";
 
 /** Returns the paths of the private keys and of root's token in a folder from `quorate init`. */
 export function secretsIn(folder: string): string[] {

@@ -1,5 +1,5 @@
-import type { Terminal } from "../../terminal.js";
-import type { PlannedNode } from "./planned-nodes.js";
+import type { Terminal } from "../../terminal.ts";
+import type { PlannedNode } from "./planned-nodes.ts";
 
 /** The folders to write. */
 export interface FoldersRequest {

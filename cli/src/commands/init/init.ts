@@ -1,22 +1,22 @@
 import { join } from "node:path";
-import { adjacentAddresses } from "../../cluster/node-addresses.js";
-import { defineCommand } from "../../command.js";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { hostsOfFlag } from "../cert/hosts.js";
-import { dropHostOption } from "../cert/kept-hosts.js";
-import { writeAddedNodes, writeNewCluster } from "./cluster-folders.js";
-import { ADMIN_FOLDER } from "./layout.js";
+import { adjacentAddresses } from "../../cluster/node-addresses.ts";
+import { defineCommand } from "../../command.ts";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import { hostsOfFlag } from "../cert/hosts.ts";
+import { dropHostOption } from "../cert/kept-hosts.ts";
+import { writeAddedNodes, writeNewCluster } from "./cluster-folders.ts";
+import { ADMIN_FOLDER } from "./layout.ts";
 import {
   stepsForAddedNodes,
   stepsForNewCluster,
   stepsForRemovedNodes,
   stepsForSuccessor,
   stepsForUpdate,
-} from "./next-steps.js";
-import { type PlannedNode, parseNodes } from "./planned-nodes.js";
-import { removeNodes } from "./removed-nodes.js";
-import { updateFolders } from "./updated-folders.js";
+} from "./next-steps.ts";
+import { type PlannedNode, parseNodes } from "./planned-nodes.ts";
+import { removeNodes } from "./removed-nodes.ts";
+import { updateFolders } from "./updated-folders.ts";
 
 /** `quorate init NAME=HOST…`: writes the files of a secure cluster, and keeps them up to date. */
 export const init = defineCommand({

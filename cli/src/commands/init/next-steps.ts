@@ -1,12 +1,12 @@
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { shellWord } from "@quorate/common/shell-word";
-import { adjacentAddresses, isLoopback } from "../../cluster/node-addresses.js";
-import { oldAuthoritiesPath } from "../cert/old-authorities.js";
-import type { FoldersRequest } from "./folders-request.js";
-import { ADMIN_FOLDER, CONFIGURATION_FILE, CONTEXTS_FILE } from "./layout.js";
-import type { PlannedNode } from "./planned-nodes.js";
-import type { UpdatedNode } from "./updated-folders.js";
+import { shellWord } from "#common/shell-word";
+import { adjacentAddresses, isLoopback } from "../../cluster/node-addresses.ts";
+import { oldAuthoritiesPath } from "../cert/old-authorities.ts";
+import type { FoldersRequest } from "./folders-request.ts";
+import { ADMIN_FOLDER, CONFIGURATION_FILE, CONTEXTS_FILE } from "./layout.ts";
+import type { PlannedNode } from "./planned-nodes.ts";
+import type { UpdatedNode } from "./updated-folders.ts";
 
 /** Says how to start and use a new cluster. */
 export function stepsForNewCluster({ dir, nodes, backupDir }: FoldersRequest): string {

@@ -1,9 +1,9 @@
-import { portOf } from "@quorate/common/address";
-import { CONFIG_DIR } from "@quorate/common/path-placeholders";
-import { adjacentAddresses, isLoopback } from "../../cluster/node-addresses.js";
-import type { ClusterPlan } from "./cluster-plan.js";
-import { CONFIGURATION_FILE, DATA_FOLDER, ROOT_TOKEN_FILE } from "./layout.js";
-import { nodeText, type PlannedNode } from "./planned-nodes.js";
+import { portOf } from "#common/address";
+import { CONFIG_DIR } from "#common/path-placeholders";
+import { adjacentAddresses, isLoopback } from "../../cluster/node-addresses.ts";
+import type { ClusterPlan } from "./cluster-plan.ts";
+import { CONFIGURATION_FILE, DATA_FOLDER, ROOT_TOKEN_FILE } from "./layout.ts";
+import { nodeText, type PlannedNode } from "./planned-nodes.ts";
 
 /** The environment file for `deploy/systemd/quorate.service`. */
 export const unitEnvironment = `# Read only by the systemd unit, with this folder at /etc/quorate. These variables override ${CONFIGURATION_FILE}.

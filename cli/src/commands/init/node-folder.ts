@@ -1,15 +1,15 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { writePrivateFile } from "../../files/new-folders.js";
-import type { Terminal } from "../../terminal.js";
-import { hasHost, readHosts } from "../cert/hosts.js";
-import { issueForNode, NODE_DAYS } from "../cert/node-certificates.js";
-import { type ClusterPlan, nodesOf } from "./cluster-plan.js";
-import { ConfigurationFile } from "./configuration-file.js";
-import { ADMIN_FOLDER, CONFIGURATION_FILE, ENVIRONMENT_FILE } from "./layout.js";
-import { nodeConfiguration, unitEnvironment } from "./node-configuration.js";
-import type { PlannedNode } from "./planned-nodes.js";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { writePrivateFile } from "../../files/new-folders.ts";
+import type { Terminal } from "../../terminal.ts";
+import { hasHost, readHosts } from "../cert/hosts.ts";
+import { issueForNode, NODE_DAYS } from "../cert/node-certificates.ts";
+import { type ClusterPlan, nodesOf } from "./cluster-plan.ts";
+import { ConfigurationFile } from "./configuration-file.ts";
+import { ADMIN_FOLDER, CONFIGURATION_FILE, ENVIRONMENT_FILE } from "./layout.ts";
+import { nodeConfiguration, unitEnvironment } from "./node-configuration.ts";
+import type { PlannedNode } from "./planned-nodes.ts";
 
 /** A cluster, and the directory with its folders. */
 export interface PlannedFolders {

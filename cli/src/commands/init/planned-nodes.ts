@@ -1,14 +1,14 @@
-import { hostOf, isWildcardHost, PORT_MAX, portOf } from "@quorate/common/address";
-import { MEMBERS_MAX } from "@quorate/common/member-limit";
-import { isMemberName, MEMBER_NAME_FORM } from "@quorate/common/member-name";
-import { parseEndpoints } from "../../arguments/endpoints.js";
-import { isLoopback } from "../../cluster/node-addresses.js";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { authorities } from "../cert/files.js";
-import { readHosts } from "../cert/hosts.js";
-import { certificateNames } from "../cert/node-certificates.js";
-import { ADMIN_FOLDER } from "./layout.js";
+import { hostOf, isWildcardHost, PORT_MAX, portOf } from "#common/address";
+import { MEMBERS_MAX } from "#common/member-limit";
+import { isMemberName, MEMBER_NAME_FORM } from "#common/member-name";
+import { parseEndpoints } from "../../arguments/endpoints.ts";
+import { isLoopback } from "../../cluster/node-addresses.ts";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import { authorities } from "../cert/files.ts";
+import { readHosts } from "../cert/hosts.ts";
+import { certificateNames } from "../cert/node-certificates.ts";
+import { ADMIN_FOLDER } from "./layout.ts";
 
 /** A node that gets a folder. */
 export interface PlannedNode {

@@ -1,13 +1,13 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import type { Terminal } from "../../terminal.js";
-import type { ClusterPlan } from "./cluster-plan.js";
-import type { ConfigurationFile } from "./configuration-file.js";
-import { ADMIN_FOLDER, CONFIGURATION_FILE, PLAN_FILE } from "./layout.js";
-import { configurationOf } from "./node-folder.js";
-import { type PlannedNode, parseNodes } from "./planned-nodes.js";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import type { Terminal } from "../../terminal.ts";
+import type { ClusterPlan } from "./cluster-plan.ts";
+import type { ConfigurationFile } from "./configuration-file.ts";
+import { ADMIN_FOLDER, CONFIGURATION_FILE, PLAN_FILE } from "./layout.ts";
+import { configurationOf } from "./node-folder.ts";
+import { type PlannedNode, parseNodes } from "./planned-nodes.ts";
 
 /**
  * Reconstructs a lost plan from the configurations in the nodes' folders. A node without a folder counts as

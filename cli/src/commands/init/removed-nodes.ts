@@ -1,13 +1,13 @@
 import { existsSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import type { Terminal } from "../../terminal.js";
-import { certificatesFor, checkAuthorities } from "../cert/files.js";
-import { certificateFiles, certificateNames } from "../cert/node-certificates.js";
-import { replacedCertificates, replacedPath } from "../cert/replaced-certificates.js";
-import { revokeSigned } from "../cert/revoke.js";
-import { AdminContext } from "./admin-context.js";
-import { readPlan, withoutNodes, writePlan } from "./cluster-plan.js";
-import { ADMIN_FOLDER } from "./layout.js";
+import type { Terminal } from "../../terminal.ts";
+import { certificatesFor, checkAuthorities } from "../cert/files.ts";
+import { certificateFiles, certificateNames } from "../cert/node-certificates.ts";
+import { replacedCertificates, replacedPath } from "../cert/replaced-certificates.ts";
+import { revokeSigned } from "../cert/revoke.ts";
+import { AdminContext } from "./admin-context.ts";
+import { readPlan, withoutNodes, writePlan } from "./cluster-plan.ts";
+import { ADMIN_FOLDER } from "./layout.ts";
 
 /**
  * Revokes and deletes the certificates of former members, deletes their folders, and takes them out of the

@@ -1,10 +1,10 @@
 import { join } from "node:path";
-import { distinctHosts, hasHost, readHosts } from "../cert/hosts.js";
-import { hostsIn, LOCAL_HOSTS } from "../cert/kept-hosts.js";
-import { certificateFiles } from "../cert/node-certificates.js";
-import { nodesOf } from "./cluster-plan.js";
-import { ADMIN_FOLDER } from "./layout.js";
-import type { PlannedFolders } from "./node-folder.js";
+import { distinctHosts, hasHost, readHosts } from "../cert/hosts.ts";
+import { hostsIn, LOCAL_HOSTS } from "../cert/kept-hosts.ts";
+import { certificateFiles } from "../cert/node-certificates.ts";
+import { nodesOf } from "./cluster-plan.ts";
+import { ADMIN_FOLDER } from "./layout.ts";
+import type { PlannedFolders } from "./node-folder.ts";
 
 /**
  * Returns the names that belong to the whole cluster, such as a load balancer's: those in the plan, and any

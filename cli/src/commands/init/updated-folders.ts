@@ -1,22 +1,22 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { tokenInFile } from "@quorate/common/variables";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { ignoreSecret } from "../../files/git-ignore.js";
-import { fillNewFolders } from "../../files/new-folders.js";
-import { authorities, certificateIn, checkAuthorities, readCertificate } from "../cert/files.js";
-import { distinctHosts } from "../cert/hosts.js";
-import { AdminContext } from "./admin-context.js";
-import { fillNodeFolder } from "./cluster-folders.js";
-import { type ClusterPlan, nodesOf, readPlan, withMovedNodes, writePlan } from "./cluster-plan.js";
-import type { ConfigurationFile } from "./configuration-file.js";
-import { secretsIn } from "./folder-secrets.js";
-import type { FoldersRequest } from "./folders-request.js";
-import { ADMIN_FOLDER, CONFIGURATION_FILE, CONTEXTS_FILE, PLAN_FILE, ROOT_TOKEN_FILE } from "./layout.js";
-import { certify, configurationOf, type PlannedFolders, reviseConfiguration } from "./node-folder.js";
-import type { PlannedNode } from "./planned-nodes.js";
-import { checkSameCluster, planInNodeFolders } from "./recovered-plan.js";
+import { tokenInFile } from "#common/variables";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import { ignoreSecret } from "../../files/git-ignore.ts";
+import { fillNewFolders } from "../../files/new-folders.ts";
+import { authorities, certificateIn, checkAuthorities, readCertificate } from "../cert/files.ts";
+import { distinctHosts } from "../cert/hosts.ts";
+import { AdminContext } from "./admin-context.ts";
+import { fillNodeFolder } from "./cluster-folders.ts";
+import { type ClusterPlan, nodesOf, readPlan, withMovedNodes, writePlan } from "./cluster-plan.ts";
+import type { ConfigurationFile } from "./configuration-file.ts";
+import { secretsIn } from "./folder-secrets.ts";
+import type { FoldersRequest } from "./folders-request.ts";
+import { ADMIN_FOLDER, CONFIGURATION_FILE, CONTEXTS_FILE, PLAN_FILE, ROOT_TOKEN_FILE } from "./layout.ts";
+import { certify, configurationOf, type PlannedFolders, reviseConfiguration } from "./node-folder.ts";
+import type { PlannedNode } from "./planned-nodes.ts";
+import { checkSameCluster, planInNodeFolders } from "./recovered-plan.ts";
 
 /** A node whose folder was updated. */
 export interface UpdatedNode extends PlannedNode {

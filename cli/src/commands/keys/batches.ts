@@ -1,5 +1,5 @@
-import { TXN_BYTES_MAX, TXN_OPS_MAX } from "./bounds.js";
-import type { ExportedKey } from "./exported-key.js";
+import { TXN_BYTES_MAX, TXN_OPS_MAX } from "./bounds.ts";
+import type { ExportedKey } from "./exported-key.ts";
 
 /** The size of a key and its value, as it counts towards the limits of a batch. */
 export function keyBytes({ key, value }: Pick<ExportedKey, "key" | "value">): number {

@@ -1,6 +1,6 @@
-import type { CopyTarget } from "@quorate/common/backup/copy-plan";
-import type { Entry, LeaseId, LeaseStatus, Quorate } from "@quorate/sdk";
-import { hasCode } from "../../errors/has-code.js";
+import type { CopyTarget } from "#common/backup/copy-plan";
+import type { Entry, LeaseId, LeaseStatus, Quorate } from "#sdk";
+import { hasCode } from "../../errors/has-code.ts";
 
 /** Returns the cluster as `planKey` reads it. */
 export function copyTarget(client: Quorate): CopyTarget<Entry> {

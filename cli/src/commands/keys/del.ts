@@ -1,17 +1,17 @@
-import { queuePositionOf } from "@quorate/common/recipes/lock-queues";
-import type { Quorate } from "@quorate/sdk";
-import { fenceOptions, readFence } from "../../arguments/fence-options.js";
-import { isSelected } from "../../arguments/prefix.js";
-import { wholeNumber } from "../../arguments/whole-number.js";
-import { withClient } from "../../client/client.js";
-import { type CommandContext, defineCommand } from "../../command.js";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { historyJson } from "../../output/json.js";
-import { count } from "../../output/quantity.js";
-import { deleteBelow } from "./delete-below.js";
-import { hasKeysBelow, warnOfEtcdPrefix } from "./listing.js";
-import { notFound, nothingBelow } from "./not-found.js";
+import { queuePositionOf } from "#common/recipes/lock-queues";
+import type { Quorate } from "#sdk";
+import { fenceOptions, readFence } from "../../arguments/fence-options.ts";
+import { isSelected } from "../../arguments/prefix.ts";
+import { wholeNumber } from "../../arguments/whole-number.ts";
+import { withClient } from "../../client/client.ts";
+import { type CommandContext, defineCommand } from "../../command.ts";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import { historyJson } from "../../output/json.ts";
+import { count } from "../../output/quantity.ts";
+import { deleteBelow } from "./delete-below.ts";
+import { hasKeysBelow, warnOfEtcdPrefix } from "./listing.ts";
+import { notFound, nothingBelow } from "./not-found.ts";
 
 /** The maximum number of paths shown before the confirmation prompt, chosen to fit a 24-line screen. */
 const SHOWN_PATHS_MAX = 15;

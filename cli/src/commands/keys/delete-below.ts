@@ -1,9 +1,9 @@
-import type { MutationOptions, Quorate, TxnOutcome } from "@quorate/sdk";
-import { hasCode } from "../../errors/has-code.js";
-import { count } from "../../output/quantity.js";
-import type { Terminal } from "../../terminal.js";
-import { splitIntoBatches } from "./batches.js";
-import { listAll } from "./listing.js";
+import type { MutationOptions, Quorate, TxnOutcome } from "#sdk";
+import { hasCode } from "../../errors/has-code.ts";
+import { count } from "../../output/quantity.ts";
+import type { Terminal } from "../../terminal.ts";
+import { splitIntoBatches } from "./batches.ts";
+import { listAll } from "./listing.ts";
 
 /**
  * Deletes the keys below a key, and leaves the key itself untouched. A recursive delete includes its root, so
@@ -15,7 +15,7 @@ export async function deleteBelow(
   options: MutationOptions,
   terminal: Terminal,
 ): Promise<{ readonly deleted: number; readonly revision: number }> {
-  const { compare, op } = await import("@quorate/sdk");
+  const { compare, op } = await import("#sdk");
   const subtree = (path: string) => op.delete(path, { recursive: true });
   let last = await client
     .txn({ compares: [compare.missing(key)], then: [subtree(key)] }, options)

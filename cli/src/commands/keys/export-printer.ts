@@ -1,5 +1,5 @@
-import { withEndMarks } from "@quorate/common/backup/export-ends";
-import type { Output } from "../../output/output.js";
+import { withEndMarks } from "#common/backup/export-ends";
+import type { Output } from "../../output/output.ts";
 
 /** The length of text that is printed with one write. */
 const PIECE_LENGTH = 65_536;

@@ -1,13 +1,13 @@
-import { recordInExport } from "@quorate/common/backup/exported-key";
-import { readOf, readOptions } from "../../arguments/read-options.js";
-import { withClient } from "../../client/client.js";
-import { defineCommand } from "../../command.js";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { valueJson } from "../../output/entry.js";
-import { allKeys } from "./all-keys.js";
-import { printExport } from "./export-printer.js";
-import { patternHint } from "./not-found.js";
+import { recordInExport } from "#common/backup/exported-key";
+import { readOf, readOptions } from "../../arguments/read-options.ts";
+import { withClient } from "../../client/client.ts";
+import { defineCommand } from "../../command.ts";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import { valueJson } from "../../output/entry.ts";
+import { allKeys } from "./all-keys.ts";
+import { printExport } from "./export-printer.ts";
+import { patternHint } from "./not-found.ts";
 
 /** `quorate export [PATH]`: prints the keys and values of a subtree of any size, at a single revision. */
 export const exportCommand = defineCommand({

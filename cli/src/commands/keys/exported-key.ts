@@ -1,6 +1,6 @@
-import { type ExportedKey, parseExportRecord } from "@quorate/common/backup/exported-key";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
+import { type ExportedKey, parseExportRecord } from "#common/backup/exported-key";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
 
 export type { ExportedKey };
 

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { parseExportedKeys } from "./exported-keys.js";
+import { parseExportedKeys } from "./exported-keys.ts";
 
 /**
  * Parses an export into strings of keys and values, with markers for leased keys and for keys with Consul

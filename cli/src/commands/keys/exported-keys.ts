@@ -1,7 +1,7 @@
-import { misreadJson } from "../../files/near-json.js";
-import { INPUT_BYTES_MAX, inputTooLongError } from "../../files/read-input.js";
-import { type ExportedKey, exportedRecord, invalidLine, parsedLine } from "./exported-key.js";
-import { normalizedRecords } from "./foreign-records.js";
+import { misreadJson } from "../../files/near-json.ts";
+import { INPUT_BYTES_MAX, inputTooLongError } from "../../files/read-input.ts";
+import { type ExportedKey, exportedRecord, invalidLine, parsedLine } from "./exported-key.ts";
+import { normalizedRecords } from "./foreign-records.ts";
 
 /** An exported key, with the line number at which the key or its enclosing document starts. */
 export interface PlacedKey {

@@ -1,15 +1,15 @@
-import { shellWord } from "@quorate/common/shell-word";
-import type { Entry } from "@quorate/sdk";
 // The default entry point has its dependencies built in, which the notices and the SBOM would then omit.
 import { Minimatch } from "minimatch/raw";
-import { readOf, readOptions } from "../../arguments/read-options.js";
-import { wholeNumber } from "../../arguments/whole-number.js";
-import { defineCommand } from "../../command.js";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { wholeStore } from "./foreign-names.js";
-import { listBelow, listingOptions } from "./ls.js";
-import { notFound } from "./not-found.js";
+import { shellWord } from "#common/shell-word";
+import type { Entry } from "#sdk";
+import { readOf, readOptions } from "../../arguments/read-options.ts";
+import { wholeNumber } from "../../arguments/whole-number.ts";
+import { defineCommand } from "../../command.ts";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import { wholeStore } from "./foreign-names.ts";
+import { listBelow, listingOptions } from "./ls.ts";
+import { notFound } from "./not-found.ts";
 
 /** `quorate find [PATH]`: searches a subtree for keys by name pattern and content. */
 export const find = defineCommand({

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { nameOfBytes, pathWithSlash } from "./foreign-names.js";
+import { nameOfBytes, pathWithSlash } from "./foreign-names.ts";
 
 const deep = (parts: number): string => "/a".repeat(parts);
 const long = (bytes: number): string => `/${"a".repeat(bytes - 1)}`;

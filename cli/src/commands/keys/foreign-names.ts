@@ -1,4 +1,4 @@
-import { wholeStore } from "@quorate/common/pathless-keys";
+import { wholeStore } from "#common/pathless-keys";
 
 export { wholeStore };
 

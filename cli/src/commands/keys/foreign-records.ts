@@ -1,5 +1,5 @@
-import { invalidLine } from "./exported-key.js";
-import { nameOfBytes } from "./foreign-names.js";
+import { invalidLine } from "./exported-key.ts";
+import { nameOfBytes } from "./foreign-names.ts";
 
 /** A record converted to the format of `quorate export`, but not yet validated. */
 export interface NormalizedRecord {

@@ -1,15 +1,15 @@
-import type { Entry, Quorate, ReadOptions } from "@quorate/sdk";
-import { readOf, readOptions } from "../../arguments/read-options.js";
-import { withClient } from "../../client/client.js";
-import { type CommandContext, defineCommand } from "../../command.js";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { entryFields, entryJson, valueOnScreen } from "../../output/entry.js";
-import { historyJson } from "../../output/json.js";
-import { outputFormats } from "../../output/output.js";
-import { bytesOfName } from "./foreign-names.js";
-import { hasKeysBelow } from "./listing.js";
-import { nothingBelow, patternHint } from "./not-found.js";
+import type { Entry, Quorate, ReadOptions } from "#sdk";
+import { readOf, readOptions } from "../../arguments/read-options.ts";
+import { withClient } from "../../client/client.ts";
+import { type CommandContext, defineCommand } from "../../command.ts";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import { entryFields, entryJson, valueOnScreen } from "../../output/entry.ts";
+import { historyJson } from "../../output/json.ts";
+import { outputFormats } from "../../output/output.ts";
+import { bytesOfName } from "./foreign-names.ts";
+import { hasKeysBelow } from "./listing.ts";
+import { nothingBelow, patternHint } from "./not-found.ts";
 
 /** `quorate get KEY`: prints the value's bytes and nothing else, or its metadata too. */
 export const get = defineCommand({
@@ -48,7 +48,7 @@ export const get = defineCommand({
       return;
     }
     if (argv.recursive) {
-      const { listBelow } = await import("./ls.js");
+      const { listBelow } = await import("./ls.ts");
       const found = await listBelow(
         argv.key,
         readOf(argv),
@@ -82,7 +82,7 @@ async function printAll(
     }
     return found;
   });
-  const { addEntry } = await import("./ls.js");
+  const { addEntry } = await import("./ls.ts");
   const nodes = context.output.list("nodes");
   for (const entry of entries)
     if (entry !== undefined) await addEntry(nodes, entry, { long: argv.long, values: true });

@@ -1,11 +1,11 @@
-import { type CopyRules, planKey, type Step, type Write } from "@quorate/common/backup/copy-plan";
-import type { ClassifiedKey } from "@quorate/common/backup/saved-state";
-import type { Entry, MutationOptions, Quorate } from "@quorate/sdk";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { hasCode } from "../../errors/has-code.js";
-import { valueLine } from "../../output/entry.js";
-import { copyTarget } from "./copy-target.js";
+import { type CopyRules, planKey, type Step, type Write } from "#common/backup/copy-plan";
+import type { ClassifiedKey } from "#common/backup/saved-state";
+import type { Entry, MutationOptions, Quorate } from "#sdk";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import { hasCode } from "../../errors/has-code.ts";
+import { valueLine } from "../../output/entry.ts";
+import { copyTarget } from "./copy-target.ts";
 
 /** How often a batch is planned, if its counters change or its leases end before it is written. */
 const ATTEMPTS_MAX = 20;
@@ -40,7 +40,7 @@ async function apply(
   writes: readonly Write<Entry>[],
   fenced: MutationOptions,
 ): Promise<boolean> {
-  const { compare, op } = await import("@quorate/sdk");
+  const { compare, op } = await import("#sdk");
   const compares = writes
     .filter(({ isGuarded }) => isGuarded)
     .map(({ exported, present }) => compare.modRevision(exported.key).equals(present?.modRevision ?? 0));

@@ -1,7 +1,7 @@
 import { gzipSync } from "node:zlib";
 import { expect, it } from "vitest";
-import { memoryTerminal } from "../../../test-support/memory-terminal.js";
-import { runCli } from "../../program.js";
+import { memoryTerminal } from "../../../test-support/memory-terminal.ts";
+import { runCli } from "../../program.ts";
 
 it("import rejects a backup file and explains how to use it", async () => {
   const terminal = memoryTerminal({}, gzipSync('{"quorateBackup":1}\n'));

@@ -1,27 +1,27 @@
 import { open, stat } from "node:fs/promises";
-import { endsLease, reasonToLeave } from "@quorate/common/backup/copy-plan";
-import { isCompleteExport } from "@quorate/common/backup/export-ends";
-import { type ClassifiedKey, classifyKeys } from "@quorate/common/backup/saved-state";
-import { shellWord } from "@quorate/common/shell-word";
-import type { Quorate } from "@quorate/sdk";
-import { fenceOptions, readFence } from "../../arguments/fence-options.js";
-import { withoutSlash } from "../../arguments/option.js";
-import { withClient } from "../../client/client.js";
-import { type CommandContext, defineCommand } from "../../command.js";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { readLines } from "../../files/text.js";
-import { keyProgress } from "../../output/progress.js";
-import { count } from "../../output/quantity.js";
-import { splitIntoBatches } from "./batches.js";
-import type { ExportedKey } from "./exported-key.js";
-import { type PlacedKey, parseExportedKeys, SPLIT_ADVICE } from "./exported-keys.js";
-import { pathWithSlash, subtreeOf } from "./foreign-names.js";
-import { type ImportRules, importBatch, writeLine } from "./import-batch.js";
-import { LeftAlone } from "./left-alone.js";
-import { Pruning } from "./prune.js";
-import { relocateKeys, relocationOf } from "./relocation.js";
-import { addSlashes } from "./slashes.js";
+import { endsLease, reasonToLeave } from "#common/backup/copy-plan";
+import { isCompleteExport } from "#common/backup/export-ends";
+import { type ClassifiedKey, classifyKeys } from "#common/backup/saved-state";
+import { shellWord } from "#common/shell-word";
+import type { Quorate } from "#sdk";
+import { fenceOptions, readFence } from "../../arguments/fence-options.ts";
+import { withoutSlash } from "../../arguments/option.ts";
+import { withClient } from "../../client/client.ts";
+import { type CommandContext, defineCommand } from "../../command.ts";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import { readLines } from "../../files/text.ts";
+import { keyProgress } from "../../output/progress.ts";
+import { count } from "../../output/quantity.ts";
+import { splitIntoBatches } from "./batches.ts";
+import type { ExportedKey } from "./exported-key.ts";
+import { type PlacedKey, parseExportedKeys, SPLIT_ADVICE } from "./exported-keys.ts";
+import { pathWithSlash, subtreeOf } from "./foreign-names.ts";
+import { type ImportRules, importBatch, writeLine } from "./import-batch.ts";
+import { LeftAlone } from "./left-alone.ts";
+import { Pruning } from "./prune.ts";
+import { relocateKeys, relocationOf } from "./relocation.ts";
+import { addSlashes } from "./slashes.ts";
 
 /** `quorate import`: imports the output of `quorate export`. */
 export const importCommand = defineCommand({
@@ -254,7 +254,7 @@ async function* checkKeys(
   tally: Tally,
   pruning: Pruning | undefined,
 ): AsyncGenerator<ExportedKey> {
-  const { op } = await import("@quorate/sdk");
+  const { op } = await import("#sdk");
   for await (const { exported, line, hasFlags } of keys) {
     try {
       op.put(exported.key, exported.value);

@@ -1,5 +1,5 @@
-import type { ImportBatch, Quorate } from "@quorate/sdk";
-import { hasCode } from "../../errors/has-code.js";
+import type { ImportBatch, Quorate } from "#sdk";
+import { hasCode } from "../../errors/has-code.ts";
 
 /**
  * The maximum attempts to import a batch while concurrent writes overtake its revision. Each retry doubles

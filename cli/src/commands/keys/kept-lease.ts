@@ -1,4 +1,4 @@
-import type { Entry, LeaseId } from "@quorate/sdk";
+import type { Entry, LeaseId } from "#sdk";
 
 /** Returns the put options that keep a key attached to its current lease, if any. */
 export function keptLease(entry: Entry | undefined): { readonly lease?: LeaseId } {

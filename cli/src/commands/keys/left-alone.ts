@@ -1,5 +1,5 @@
-import { escapeLine } from "../../output/control-characters.js";
-import { count } from "../../output/quantity.js";
+import { escapeLine } from "../../output/control-characters.ts";
+import { count } from "../../output/quantity.ts";
 
 /** The number of keys that are named for each reason. */
 const NAMED_KEYS_MAX = 20;

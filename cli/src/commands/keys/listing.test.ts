@@ -1,6 +1,6 @@
-import type { ListOptions, Quorate } from "@quorate/sdk";
 import { expect, it } from "vitest";
-import { listAll } from "./listing.js";
+import type { ListOptions, Quorate } from "#sdk";
+import { listAll } from "./listing.ts";
 
 /** Lists a constantly changing store in two pages, and returns the options of each request. */
 async function requestsOf(options: ListOptions): Promise<ListOptions[]> {

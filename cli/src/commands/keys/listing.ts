@@ -1,6 +1,6 @@
-import type { Entry, Listing, ListOptions, Quorate } from "@quorate/sdk";
-import type { Terminal } from "../../terminal.js";
-import { bytesOfName, nameOfBytes, wholeStore } from "./foreign-names.js";
+import type { Entry, Listing, ListOptions, Quorate } from "#sdk";
+import type { Terminal } from "../../terminal.ts";
+import { bytesOfName, nameOfBytes, wholeStore } from "./foreign-names.ts";
 
 /**
  * The maximum number of keys and directories per request, small enough for their values to fit in one

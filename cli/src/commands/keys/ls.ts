@@ -1,20 +1,20 @@
-import { exportMetadata } from "@quorate/common/backup/exported-key";
-import { nameOf } from "@quorate/common/key-paths";
-import type { Entry, ListedNode, WalkOptions } from "@quorate/sdk";
-import type { Options } from "../../arguments/option.js";
-import { isSelected } from "../../arguments/prefix.js";
-import { readOf, readOptions } from "../../arguments/read-options.js";
-import { wholeNumber } from "../../arguments/whole-number.js";
-import { withClient } from "../../client/client.js";
-import { type CommandContext, defineCommand } from "../../command.js";
-import { keyJson, valueJson, valueLine } from "../../output/entry.js";
-import { historyJson } from "../../output/json.js";
-import type { ListOutput } from "../../output/output.js";
-import { type Column, tableLines } from "../../output/table.js";
-import { walkKeysWithoutSlash } from "./all-keys.js";
-import { wholeStore } from "./foreign-names.js";
-import { listAll, warnOfEtcdPrefix } from "./listing.js";
-import { notFound, nothingBelow } from "./not-found.js";
+import { exportMetadata } from "#common/backup/exported-key";
+import { nameOf } from "#common/key-paths";
+import type { Entry, ListedNode, WalkOptions } from "#sdk";
+import type { Options } from "../../arguments/option.ts";
+import { isSelected } from "../../arguments/prefix.ts";
+import { readOf, readOptions } from "../../arguments/read-options.ts";
+import { wholeNumber } from "../../arguments/whole-number.ts";
+import { withClient } from "../../client/client.ts";
+import { type CommandContext, defineCommand } from "../../command.ts";
+import { keyJson, valueJson, valueLine } from "../../output/entry.ts";
+import { historyJson } from "../../output/json.ts";
+import type { ListOutput } from "../../output/output.ts";
+import { type Column, tableLines } from "../../output/table.ts";
+import { walkKeysWithoutSlash } from "./all-keys.ts";
+import { wholeStore } from "./foreign-names.ts";
+import { listAll, warnOfEtcdPrefix } from "./listing.ts";
+import { notFound, nothingBelow } from "./not-found.ts";
 
 const columns: readonly Column[] = [
   { heading: "NAME", align: "left" },

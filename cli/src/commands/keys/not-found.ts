@@ -1,6 +1,6 @@
-import { shellWord } from "@quorate/common/shell-word";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
+import { shellWord } from "#common/shell-word";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
 
 /** Builds the error for a path that does not exist. Suggests `find` if the path looks like a pattern. */
 export function notFound(path: string, problem: string): CommandFailure {

@@ -1,15 +1,15 @@
-import { type ExportedKey, exportedKeyOf } from "@quorate/common/backup/exported-key";
-import { type ClassifiedKey, classifyKeys } from "@quorate/common/backup/saved-state";
-import type { Quorate } from "@quorate/sdk";
-import type { CommandContext } from "../../command.js";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { valueLine } from "../../output/entry.js";
-import { splitIntoBatches } from "./batches.js";
-import { readableLease } from "./copy-target.js";
-import { subtreeOf } from "./foreign-names.js";
-import type { ImportRules } from "./import-batch.js";
-import type { LeftAlone, Reason } from "./left-alone.js";
+import { type ExportedKey, exportedKeyOf } from "#common/backup/exported-key";
+import { type ClassifiedKey, classifyKeys } from "#common/backup/saved-state";
+import type { Quorate } from "#sdk";
+import type { CommandContext } from "../../command.ts";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import { valueLine } from "../../output/entry.ts";
+import { splitIntoBatches } from "./batches.ts";
+import { readableLease } from "./copy-target.ts";
+import { subtreeOf } from "./foreign-names.ts";
+import type { ImportRules } from "./import-batch.ts";
+import type { LeftAlone, Reason } from "./left-alone.ts";
 
 /** The maximum number of key names held in memory: about 200 MB. */
 const SAVED_KEYS_MAX = 1_000_000;
@@ -40,7 +40,7 @@ export class Pruning {
       const message = `import: the file has no key at or below ${this.#root}, so nothing was deleted; check the path`;
       throw new CommandFailure(exitCode.failed, message);
     }
-    const { op } = await import("@quorate/sdk");
+    const { op } = await import("#sdk");
     let deleted = 0;
     for await (const batch of splitIntoBatches(this.#surplus(client, left))) {
       if (!rules.dryRun) await client.txn({ then: batch.map(({ key }) => op.delete(key)) }, rules.fenced);

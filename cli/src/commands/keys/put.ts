@@ -1,15 +1,15 @@
-import { KEY_TTL_MS_MAX } from "@quorate/common/key-ttl";
-import { parseDurationMs } from "../../arguments/duration.js";
-import { fenceOptions, readFence } from "../../arguments/fence-options.js";
-import { wholeNumber } from "../../arguments/whole-number.js";
-import { withClient } from "../../client/client.js";
-import { type CommandContext, defineCommand } from "../../command.js";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { readInputFile } from "../../files/read-input.js";
-import { entryJson, PREVIOUS_NOTE } from "../../output/entry.js";
-import { historyJson } from "../../output/json.js";
-import { leaseId } from "../lease/lease-id.js";
+import { KEY_TTL_MS_MAX } from "#common/key-ttl";
+import { parseDurationMs } from "../../arguments/duration.ts";
+import { fenceOptions, readFence } from "../../arguments/fence-options.ts";
+import { wholeNumber } from "../../arguments/whole-number.ts";
+import { withClient } from "../../client/client.ts";
+import { type CommandContext, defineCommand } from "../../command.ts";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import { readInputFile } from "../../files/read-input.ts";
+import { entryJson, PREVIOUS_NOTE } from "../../output/entry.ts";
+import { historyJson } from "../../output/json.ts";
+import { leaseId } from "../lease/lease-id.ts";
 
 /** `quorate put KEY VALUE`: writes a key. If VALUE is `-`, reads it from stdin. */
 export const put = defineCommand({

@@ -1,7 +1,7 @@
-import { directoryOf, isInside } from "@quorate/common/key-paths";
-import type { Quorate } from "@quorate/sdk";
-import { hasCode } from "../../errors/has-code.js";
-import { type Relocation, relocated } from "./relocation.js";
+import { directoryOf, isInside } from "#common/key-paths";
+import type { Quorate } from "#sdk";
+import { hasCode } from "../../errors/has-code.ts";
+import { type Relocation, relocated } from "./relocation.ts";
 
 /** The lines that name the quotas which a move has left behind. Never rejects, because the move is done. */
 export async function quotaNotes(

@@ -1,8 +1,8 @@
-import { withoutSlash } from "../../arguments/option.js";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import type { PlacedKey } from "./exported-keys.js";
-import { bytesOfName, nameOfBytes, subtreeOf } from "./foreign-names.js";
+import { withoutSlash } from "../../arguments/option.ts";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import type { PlacedKey } from "./exported-keys.ts";
+import { bytesOfName, nameOfBytes, subtreeOf } from "./foreign-names.ts";
 
 /** The old and the new root of a subtree. */
 export interface Relocation {

@@ -1,7 +1,7 @@
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import type { PlacedKey } from "./exported-keys.js";
-import { pathWithSlash } from "./foreign-names.js";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import type { PlacedKey } from "./exported-keys.ts";
+import { pathWithSlash } from "./foreign-names.ts";
 
 /** The maximum number of key names held in memory to detect collisions: about 200 MB. */
 const COMPARED_KEYS_MAX = 1_000_000;

@@ -1,8 +1,8 @@
-import type { SubtreeStat } from "@quorate/sdk";
-import { withClient } from "../../client/client.js";
-import { defineCommand } from "../../command.js";
-import { fieldLines } from "../../output/table.js";
-import { patternHint } from "./not-found.js";
+import type { SubtreeStat } from "#sdk";
+import { withClient } from "../../client/client.ts";
+import { defineCommand } from "../../command.ts";
+import { fieldLines } from "../../output/table.ts";
+import { patternHint } from "./not-found.ts";
 
 /** `quorate stat [PATH]`: shows the size of a subtree. */
 export const stat = defineCommand({

@@ -1,10 +1,10 @@
-import { fenceOptions, readFence } from "../../arguments/fence-options.js";
-import { withClient } from "../../client/client.js";
-import { defineCommand } from "../../command.js";
-import { count } from "../../output/quantity.js";
-import { LeftAlone } from "./left-alone.js";
-import { quotaNotes } from "./quota-notes.js";
-import { transfer } from "./transfer.js";
+import { fenceOptions, readFence } from "../../arguments/fence-options.ts";
+import { withClient } from "../../client/client.ts";
+import { defineCommand } from "../../command.ts";
+import { count } from "../../output/quantity.ts";
+import { LeftAlone } from "./left-alone.ts";
+import { quotaNotes } from "./quota-notes.ts";
+import { transfer } from "./transfer.ts";
 
 /** The differences between copying and moving. */
 interface TransferWords {

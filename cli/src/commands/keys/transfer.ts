@@ -1,15 +1,15 @@
-import { type Lifetime, lifetimeOfCopy, transferRules } from "@quorate/common/backup/copy-plan";
-import { shellWord } from "@quorate/common/shell-word";
-import type { Entry, MutationOptions, Quorate } from "@quorate/sdk";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { count } from "../../output/quantity.js";
-import { TXN_BYTES_MAX, TXN_OPS_MAX } from "./bounds.js";
-import { copyTarget } from "./copy-target.js";
-import { wholeStore } from "./foreign-names.js";
-import type { LeftAlone } from "./left-alone.js";
-import { notFound } from "./not-found.js";
-import { below, type Relocation, relocated } from "./relocation.js";
+import { type Lifetime, lifetimeOfCopy, transferRules } from "#common/backup/copy-plan";
+import { shellWord } from "#common/shell-word";
+import type { Entry, MutationOptions, Quorate } from "#sdk";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import { count } from "../../output/quantity.ts";
+import { TXN_BYTES_MAX, TXN_OPS_MAX } from "./bounds.ts";
+import { copyTarget } from "./copy-target.ts";
+import { wholeStore } from "./foreign-names.ts";
+import type { LeftAlone } from "./left-alone.ts";
+import { notFound } from "./not-found.ts";
+import { below, type Relocation, relocated } from "./relocation.ts";
 
 /** A subtree to copy or move. */
 export interface Transfer extends Relocation {
@@ -36,7 +36,7 @@ export async function transfer(
   if (from === wholeStore || destination.subarray(0, source.length).equals(source)) {
     throw new CommandFailure(exitCode.usage, `cannot ${move ? "move" : "copy"} ${from} into itself (${to})`);
   }
-  const { compare, op } = await import("@quorate/sdk");
+  const { compare, op } = await import("#sdk");
   const entries = await entriesAt(client, { from, to });
   const copies = await planCopies(client, entries, { from, to }, left);
   if (left.keys > 0 && (move || copies.length === 0)) {

@@ -1,13 +1,13 @@
-import type { Entry, ListedNode, ListOptions, Quorate } from "@quorate/sdk";
-import { readOf, readOptions } from "../../arguments/read-options.js";
-import { wholeNumber } from "../../arguments/whole-number.js";
-import { withClient } from "../../client/client.js";
-import { defineCommand } from "../../command.js";
-import { keyJson, valueLine } from "../../output/entry.js";
-import { type PathTree, pathTree, treeLines } from "../../output/path-tree.js";
-import { walkKeysWithoutSlash } from "./all-keys.js";
-import { listAll } from "./listing.js";
-import { notFound } from "./not-found.js";
+import type { Entry, ListedNode, ListOptions, Quorate } from "#sdk";
+import { readOf, readOptions } from "../../arguments/read-options.ts";
+import { wholeNumber } from "../../arguments/whole-number.ts";
+import { withClient } from "../../client/client.ts";
+import { defineCommand } from "../../command.ts";
+import { keyJson, valueLine } from "../../output/entry.ts";
+import { type PathTree, pathTree, treeLines } from "../../output/path-tree.ts";
+import { walkKeysWithoutSlash } from "./all-keys.ts";
+import { listAll } from "./listing.ts";
+import { notFound } from "./not-found.ts";
 
 /** `quorate tree [PATH]`: draws a subtree. */
 export const tree = defineCommand({

@@ -1,10 +1,10 @@
-import type { LeaseId, Quorate } from "@quorate/sdk";
-import { withClient } from "../../client/client.js";
-import { defineCommand } from "../../command.js";
-import { hasCode } from "../../errors/has-code.js";
-import { span } from "../../output/quantity.js";
-import { interruptedBefore, untilInterrupted } from "../../signals/interruption.js";
-import { leaseId, leaseIdArgument, noSuchLease } from "./lease-id.js";
+import type { LeaseId, Quorate } from "#sdk";
+import { withClient } from "../../client/client.ts";
+import { defineCommand } from "../../command.ts";
+import { hasCode } from "../../errors/has-code.ts";
+import { span } from "../../output/quantity.ts";
+import { interruptedBefore, untilInterrupted } from "../../signals/interruption.ts";
+import { leaseId, leaseIdArgument, noSuchLease } from "./lease-id.ts";
 
 /** Keepalives per TTL: two may fail before the lease expires. */
 const KEEP_ALIVES_PER_TTL = 3;

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { leaseId } from "./lease-id.js";
+import { leaseId } from "./lease-id.ts";
 
 it.each([
   ["10", 10],

@@ -1,8 +1,8 @@
-import type { LeaseId } from "@quorate/sdk";
-import { argumentName } from "../../arguments/argument-name.js";
-import { wholeNumber } from "../../arguments/whole-number.js";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
+import type { LeaseId } from "#sdk";
+import { argumentName } from "../../arguments/argument-name.ts";
+import { wholeNumber } from "../../arguments/whole-number.ts";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
 
 /** The positional argument that names a lease. */
 export const leaseIdArgument = {

@@ -1,15 +1,15 @@
-import { formatClient } from "@quorate/common/client-info";
-import type { LeaseInfo, LeaseStatus } from "@quorate/sdk";
-import { parseDurationMs } from "../../arguments/duration.js";
-import { fenceOptions, readFence } from "../../arguments/fence-options.js";
-import { filterOption, matches } from "../../arguments/filter-option.js";
-import { withClient } from "../../client/client.js";
-import { type CommandGroup, defineCommand } from "../../command.js";
-import { hasCode } from "../../errors/has-code.js";
-import { count, span } from "../../output/quantity.js";
-import { type Column, tableLines } from "../../output/table.js";
-import { leaseKeepAlive } from "./keep-alive.js";
-import { leaseId, leaseIdArgument, noSuchLease } from "./lease-id.js";
+import { formatClient } from "#common/client-info";
+import type { LeaseInfo, LeaseStatus } from "#sdk";
+import { parseDurationMs } from "../../arguments/duration.ts";
+import { fenceOptions, readFence } from "../../arguments/fence-options.ts";
+import { filterOption, matches } from "../../arguments/filter-option.ts";
+import { withClient } from "../../client/client.ts";
+import { type CommandGroup, defineCommand } from "../../command.ts";
+import { hasCode } from "../../errors/has-code.ts";
+import { count, span } from "../../output/quantity.ts";
+import { type Column, tableLines } from "../../output/table.ts";
+import { leaseKeepAlive } from "./keep-alive.ts";
+import { leaseId, leaseIdArgument, noSuchLease } from "./lease-id.ts";
 
 const columns: readonly Column[] = [
   { heading: "ID", align: "right" },

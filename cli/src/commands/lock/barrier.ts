@@ -1,10 +1,10 @@
-import { parseDurationMs } from "../../arguments/duration.js";
-import { wholeNumber } from "../../arguments/whole-number.js";
-import { withClient } from "../../client/client.js";
-import { defineCommand } from "../../command.js";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { interruptedBefore, listenForInterruption } from "../../signals/interruption.js";
+import { parseDurationMs } from "../../arguments/duration.ts";
+import { wholeNumber } from "../../arguments/whole-number.ts";
+import { withClient } from "../../client/client.ts";
+import { defineCommand } from "../../command.ts";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import { interruptedBefore, listenForInterruption } from "../../signals/interruption.ts";
 
 /** `quorate barrier KEY --parties N`: blocks until N parties have reached the barrier. */
 export const barrier = defineCommand({

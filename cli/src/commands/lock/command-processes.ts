@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { terminalSignals } from "../../signals/signals.js";
+import { terminalSignals } from "../../signals/signals.ts";
 
 /** How often a kill searches for processes that were forked meanwhile. */
 const KILL_PASSES_MAX = 10;

@@ -1,17 +1,12 @@
-import { directoryOf } from "@quorate/common/key-paths";
-import { eachLimited, eachPermitted } from "@quorate/common/recipes/each-limited";
-import {
-  allContenders,
-  lockOf,
-  minRevisionFor,
-  readContenders,
-} from "@quorate/common/recipes/lock-contenders";
-import { hasEntryName, queueAt } from "@quorate/common/recipes/lock-queues";
-import { searchPaths } from "@quorate/common/recipes/path-search";
-import { unless } from "@quorate/common/recipes/unless";
-import type { ListOptions, Quorate } from "@quorate/sdk";
-import { storeReader } from "../../client/store-reader.js";
-import { listEntries } from "../keys/listing.js";
+import { directoryOf } from "#common/key-paths";
+import { eachLimited, eachPermitted } from "#common/recipes/each-limited";
+import { allContenders, lockOf, minRevisionFor, readContenders } from "#common/recipes/lock-contenders";
+import { hasEntryName, queueAt } from "#common/recipes/lock-queues";
+import { searchPaths } from "#common/recipes/path-search";
+import { unless } from "#common/recipes/unless";
+import type { ListOptions, Quorate } from "#sdk";
+import { storeReader } from "../../client/store-reader.ts";
+import { listEntries } from "../keys/listing.ts";
 
 /** Finds the locks below a path. `isPartial` is set if the user may read only a part of it. */
 export async function contendersBelow(client: Quorate, root: string, options: ListOptions) {

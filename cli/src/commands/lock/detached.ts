@@ -1,14 +1,14 @@
-import { readContenders } from "@quorate/common/recipes/lock-contenders";
-import type { DetachedLock, Quorate } from "@quorate/sdk";
-import { withClient } from "../../client/client.js";
-import type { CommandContext } from "../../command.js";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { hasCode } from "../../errors/has-code.js";
-import { listenForInterruption } from "../../signals/interruption.js";
-import { acquire, type Queueing } from "./hold.js";
-import type { HoldTimes } from "./hold-options.js";
-import { ownerNote } from "./owner-note.js";
+import { readContenders } from "#common/recipes/lock-contenders";
+import type { DetachedLock, Quorate } from "#sdk";
+import { withClient } from "../../client/client.ts";
+import type { CommandContext } from "../../command.ts";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import { hasCode } from "../../errors/has-code.ts";
+import { listenForInterruption } from "../../signals/interruption.ts";
+import { acquire, type Queueing } from "./hold.ts";
+import type { HoldTimes } from "./hold-options.ts";
+import { ownerNote } from "./owner-note.ts";
 
 /** Acquires a lock that outlives this process, and prints its token or, as JSON, the SDK's handle. */
 export async function acquireDetached(key: string, times: HoldTimes, context: CommandContext): Promise<void> {

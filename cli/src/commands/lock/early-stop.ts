@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { span } from "@quorate/common/format";
-import type { Quorate } from "@quorate/sdk";
-import { machineTimeMs } from "./guardian-message.js";
+import { span } from "#common/format";
+import type { Quorate } from "#sdk";
+import { machineTimeMs } from "./guardian-message.ts";
 
 /** Keepalives sent within one silence limit, so that a lost one does not stop the command. */
 const KEEPALIVES = 6;

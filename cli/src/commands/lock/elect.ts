@@ -1,11 +1,11 @@
-import { withClient } from "../../client/client.js";
-import { type CommandContext, defineCommand } from "../../command.js";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { untilInterrupted } from "../../signals/interruption.js";
-import { holdWhileRunning } from "./hold.js";
-import { type HoldTimes, holdOptions, readHoldTimes, readOptionalCommand } from "./hold-options.js";
-import { lockKeyOf } from "./lock-name.js";
+import { withClient } from "../../client/client.ts";
+import { type CommandContext, defineCommand } from "../../command.ts";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import { untilInterrupted } from "../../signals/interruption.ts";
+import { holdWhileRunning } from "./hold.ts";
+import { type HoldTimes, holdOptions, readHoldTimes, readOptionalCommand } from "./hold-options.ts";
+import { lockKeyOf } from "./lock-name.ts";
 
 /**
  * `quorate elect KEY NAME -- command`: runs a command while holding the leadership. Can also show or watch

@@ -2,13 +2,13 @@
 // without the help of `quorate` in two cases: if that is killed without notice (SIGKILL, the OOM killer), which
 // closes the IPC channel, and if it does not postpone the deadline, because it is suspended or cannot renew its
 // session. It exits once the channel is closed and the command has ended.
-import { CommandProcesses } from "./command-processes.js";
-import "@quorate/common/debugger-signal";
+import { CommandProcesses } from "./command-processes.ts";
+import "#common/debugger-signal";
 import { setImmediate as nextIteration } from "node:timers/promises";
-import { startProgram } from "../../programs/start-program.js";
-import { forwardedSignals, isEndingSignal, terminalSignals } from "../../signals/signals.js";
-import { type GuardianMessage, type GuardianOrder, type Job, machineTimeMs } from "./guardian-message.js";
-import { JobWatch } from "./job-watch.js";
+import { startProgram } from "../../programs/start-program.ts";
+import { forwardedSignals, isEndingSignal, terminalSignals } from "../../signals/signals.ts";
+import { type GuardianMessage, type GuardianOrder, type Job, machineTimeMs } from "./guardian-message.ts";
+import { JobWatch } from "./job-watch.ts";
 
 /** The descriptors above stderr that each command inherits. */
 const descriptors = process.argv.slice(2).map(Number);

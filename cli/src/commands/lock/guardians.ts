@@ -1,7 +1,7 @@
 import { type ChildProcess, fork } from "node:child_process";
 import { fileURLToPath } from "node:url";
-import { descriptorsForChildren } from "../../files/inherited-files.js";
-import { furtherStdio } from "../../programs/start-program.js";
+import { descriptorsForChildren } from "../../files/inherited-files.ts";
+import { furtherStdio } from "../../programs/start-program.ts";
 
 /** How long a guardian waits for another command, in milliseconds. */
 const IDLE_MS = 10_000;

@@ -4,8 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { eventually } from "../../../../test/eventually.js";
-import { type HeldCommand, type HeldOutcome, runHeldCommand as run } from "./held-command.js";
+import { eventually } from "../../../../test/eventually.ts";
+import { type HeldCommand, type HeldOutcome, runHeldCommand as run } from "./held-command.ts";
 
 let directory: string;
 beforeEach(() => {

@@ -1,13 +1,13 @@
 import type { ChildProcess } from "node:child_process";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { type ExitCode, exitCode, signalExitCode } from "../../errors/exit-code.js";
-import { startFailure } from "../../errors/start-failure.js";
-import { endingSignalOf, forwardedSignals, isEndingSignal } from "../../signals/signals.js";
-import { CommandProcesses } from "./command-processes.js";
-import { EarlyStop, type SessionOwner } from "./early-stop.js";
-import type { GuardianMessage, GuardianOrder } from "./guardian-message.js";
-import { borrowGuardian, dismissGuardian, returnGuardian, startGuardian, startWatcher } from "./guardians.js";
-import type { JobTimes } from "./hold-options.js";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { type ExitCode, exitCode, signalExitCode } from "../../errors/exit-code.ts";
+import { startFailure } from "../../errors/start-failure.ts";
+import { endingSignalOf, forwardedSignals, isEndingSignal } from "../../signals/signals.ts";
+import { CommandProcesses } from "./command-processes.ts";
+import { EarlyStop, type SessionOwner } from "./early-stop.ts";
+import type { GuardianMessage, GuardianOrder } from "./guardian-message.ts";
+import { borrowGuardian, dismissGuardian, returnGuardian, startGuardian, startWatcher } from "./guardians.ts";
+import type { JobTimes } from "./hold-options.ts";
 
 /** How a command is attached to this process. */
 export type Attachment =

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { readJobTimes } from "./hold-options.js";
+import { readJobTimes } from "./hold-options.ts";
 
 it.each([
   [undefined, undefined, { sessionTtlMs: 15_000, silenceMs: 8_500, killGraceMs: 5_000 }],

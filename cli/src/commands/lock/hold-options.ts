@@ -1,7 +1,7 @@
-import { parseDurationMs } from "../../arguments/duration.js";
-import type { ArgumentsOf, Options } from "../../arguments/option.js";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
+import { parseDurationMs } from "../../arguments/duration.ts";
+import type { ArgumentsOf, Options } from "../../arguments/option.ts";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
 
 /** The fraction of the TTL within which a command must be dead. The rest allows for clock drift and kill. */
 const TTL_SHARE = 0.9;

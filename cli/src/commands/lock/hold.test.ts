@@ -1,8 +1,8 @@
-import type { Quorate } from "@quorate/sdk";
 import { expect, it } from "vitest";
-import { exitCode } from "../../errors/exit-code.js";
-import type { Interruption } from "../../signals/interruption.js";
-import { acquire, type Held, type Queueing } from "./hold.js";
+import type { Quorate } from "#sdk";
+import { exitCode } from "../../errors/exit-code.ts";
+import type { Interruption } from "../../signals/interruption.ts";
+import { acquire, type Held, type Queueing } from "./hold.ts";
 
 const held = {} as Held;
 

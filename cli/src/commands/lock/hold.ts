@@ -1,21 +1,21 @@
-import type { Ownership, Quorate } from "@quorate/sdk";
-import { fenceVariables } from "../../arguments/job-fence.js";
-import { withClient } from "../../client/client.js";
-import type { CommandContext } from "../../command.js";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { type ExitCode, exitCode } from "../../errors/exit-code.js";
-import { valueLine } from "../../output/entry.js";
-import { hasTerminal, requireProcessGroups } from "../../programs/platform.js";
+import type { Ownership, Quorate } from "#sdk";
+import { fenceVariables } from "../../arguments/job-fence.ts";
+import { withClient } from "../../client/client.ts";
+import type { CommandContext } from "../../command.ts";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { type ExitCode, exitCode } from "../../errors/exit-code.ts";
+import { valueLine } from "../../output/entry.ts";
+import { hasTerminal, requireProcessGroups } from "../../programs/platform.ts";
 import {
   type Interruption,
   interruptedBefore,
   listenForInterruption,
   untilAborted,
-} from "../../signals/interruption.js";
-import type { Terminal } from "../../terminal.js";
-import { EarlyStop } from "./early-stop.js";
-import { type HeldCommand, type HeldOutcome, runHeldCommand } from "./held-command.js";
-import type { HoldTimes } from "./hold-options.js";
+} from "../../signals/interruption.ts";
+import type { Terminal } from "../../terminal.ts";
+import { EarlyStop } from "./early-stop.ts";
+import { type HeldCommand, type HeldOutcome, runHeldCommand } from "./held-command.ts";
+import type { HoldTimes } from "./hold-options.ts";
 
 /** An acquired lock, permit or leadership. */
 export interface Held extends Ownership {

@@ -1,5 +1,5 @@
-import { CommandProcesses } from "./command-processes.js";
-import { machineTimeMs, type WatchedJob } from "./guardian-message.js";
+import { CommandProcesses } from "./command-processes.ts";
+import { machineTimeMs, type WatchedJob } from "./guardian-message.ts";
 
 /**
  * On a terminal, Ctrl-Z and `kill -9 %1` also hit the command's guardian, but not a step in a process group of its

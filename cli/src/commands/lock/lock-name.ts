@@ -1,12 +1,12 @@
-import { isEtcdContender } from "@quorate/common/recipes/lock-queues";
-import { withoutSlash } from "../../arguments/option.js";
-import { withClient } from "../../client/client.js";
-import type { CommandContext } from "../../command.js";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { hasCode } from "../../errors/has-code.js";
-import { nameOfBytes } from "../keys/foreign-names.js";
-import { listEntries } from "../keys/listing.js";
+import { isEtcdContender } from "#common/recipes/lock-queues";
+import { withoutSlash } from "../../arguments/option.ts";
+import { withClient } from "../../client/client.ts";
+import type { CommandContext } from "../../command.ts";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import { hasCode } from "../../errors/has-code.ts";
+import { nameOfBytes } from "../keys/foreign-names.ts";
+import { listEntries } from "../keys/listing.ts";
 
 /**
  * Converts a lock or election name to its key. Drops a trailing slash with a warning, because etcd clients

@@ -1,12 +1,12 @@
-import { wholeNumber } from "../../arguments/whole-number.js";
-import { defineCommand } from "../../command.js";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { acquireDetached, renewDetached } from "./detached.js";
-import { holdWhileRunning } from "./hold.js";
-import { holdOptions, readHoldTimes, readOptionalCommand } from "./hold-options.js";
-import { lockKeyOf } from "./lock-name.js";
-import { ownerNote } from "./owner-note.js";
+import { wholeNumber } from "../../arguments/whole-number.ts";
+import { defineCommand } from "../../command.ts";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import { acquireDetached, renewDetached } from "./detached.ts";
+import { holdWhileRunning } from "./hold.ts";
+import { holdOptions, readHoldTimes, readOptionalCommand } from "./hold-options.ts";
+import { lockKeyOf } from "./lock-name.ts";
+import { ownerNote } from "./owner-note.ts";
 
 /**
  * `quorate lock KEY -- command`: runs a command while holding a lock, or without a command holds it until

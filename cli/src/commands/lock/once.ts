@@ -1,9 +1,9 @@
-import { onceRecordPath } from "@quorate/common/recipes/recipe-state";
-import { defineCommand } from "../../command.js";
-import { hasCode } from "../../errors/has-code.js";
-import { holdWhileRunning } from "./hold.js";
-import { holdOptions, readHoldTimes, readRequiredCommand } from "./hold-options.js";
-import { ownerNote } from "./owner-note.js";
+import { onceRecordPath } from "#common/recipes/recipe-state";
+import { defineCommand } from "../../command.ts";
+import { hasCode } from "../../errors/has-code.ts";
+import { holdWhileRunning } from "./hold.ts";
+import { holdOptions, readHoldTimes, readRequiredCommand } from "./hold-options.ts";
+import { ownerNote } from "./owner-note.ts";
 
 /** `quorate once KEY -- command`: runs a command on only one machine, until it has succeeded once. */
 export const once = defineCommand({

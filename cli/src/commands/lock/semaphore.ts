@@ -1,8 +1,8 @@
-import { wholeNumber } from "../../arguments/whole-number.js";
-import { defineCommand } from "../../command.js";
-import { holdWhileRunning } from "./hold.js";
-import { holdOptions, readHoldTimes, readOptionalCommand } from "./hold-options.js";
-import { ownerNote } from "./owner-note.js";
+import { wholeNumber } from "../../arguments/whole-number.ts";
+import { defineCommand } from "../../command.ts";
+import { holdWhileRunning } from "./hold.ts";
+import { holdOptions, readHoldTimes, readOptionalCommand } from "./hold-options.ts";
+import { ownerNote } from "./owner-note.ts";
 
 /** `quorate semaphore KEY --permits N -- command`: runs a command while holding one of N permits. */
 export const semaphore = defineCommand({

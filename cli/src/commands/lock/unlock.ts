@@ -1,13 +1,13 @@
-import { type Contender, innerQueueWarning, readContenders } from "@quorate/common/recipes/lock-contenders";
-import { detachedRemainingMs, holderRelease, revokeIfEmpty } from "@quorate/common/recipes/lock-holders";
-import type { Quorate } from "@quorate/sdk";
-import { wholeNumber } from "../../arguments/whole-number.js";
-import { withClient } from "../../client/client.js";
-import { defineCommand } from "../../command.js";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { valueLine } from "../../output/entry.js";
-import { lockKeyOf } from "./lock-name.js";
+import { type Contender, innerQueueWarning, readContenders } from "#common/recipes/lock-contenders";
+import { detachedRemainingMs, holderRelease, revokeIfEmpty } from "#common/recipes/lock-holders";
+import type { Quorate } from "#sdk";
+import { wholeNumber } from "../../arguments/whole-number.ts";
+import { withClient } from "../../client/client.ts";
+import { defineCommand } from "../../command.ts";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import { valueLine } from "../../output/entry.ts";
+import { lockKeyOf } from "./lock-name.ts";
 
 /** `quorate unlock KEY`: removes the holder of a lock, or asks it to release the lock. */
 export const unlock = defineCommand({
@@ -95,7 +95,7 @@ async function release(
   holder: Contender,
   note: string | undefined,
 ): Promise<boolean> {
-  const { compare, op } = await import("@quorate/sdk");
+  const { compare, op } = await import("#sdk");
   const { entry } = holder;
   const readLease = () => client.leaseStatus(entry.lease);
   const isDetached = (await detachedRemainingMs(entry, readLease)) !== undefined;

@@ -1,20 +1,20 @@
-import { formatClient } from "@quorate/common/client-info";
-import { detachedText, span } from "@quorate/common/format";
-import { type ContenderTimes, withOwners, withTimes } from "@quorate/common/recipes/contender-details";
-import { innerQueueWarning, readContenders } from "@quorate/common/recipes/lock-contenders";
-import { filterOption, matches } from "../../arguments/filter-option.js";
-import { withoutSlash } from "../../arguments/option.js";
-import { isSelected } from "../../arguments/prefix.js";
-import { readOptions } from "../../arguments/read-options.js";
-import { withClient } from "../../client/client.js";
-import { defineCommand } from "../../command.js";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { valueLine } from "../../output/entry.js";
-import { reportOmissions } from "../../output/omissions.js";
-import { tableLines } from "../../output/table.js";
-import { contendersBelow } from "./contenders.js";
-import { lockKeyOf } from "./lock-name.js";
+import { formatClient } from "#common/client-info";
+import { detachedText, span } from "#common/format";
+import { type ContenderTimes, withOwners, withTimes } from "#common/recipes/contender-details";
+import { innerQueueWarning, readContenders } from "#common/recipes/lock-contenders";
+import { filterOption, matches } from "../../arguments/filter-option.ts";
+import { withoutSlash } from "../../arguments/option.ts";
+import { isSelected } from "../../arguments/prefix.ts";
+import { readOptions } from "../../arguments/read-options.ts";
+import { withClient } from "../../client/client.ts";
+import { defineCommand } from "../../command.ts";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import { valueLine } from "../../output/entry.ts";
+import { reportOmissions } from "../../output/omissions.ts";
+import { tableLines } from "../../output/table.ts";
+import { contendersBelow } from "./contenders.ts";
+import { lockKeyOf } from "./lock-name.ts";
 
 const DENIED_NOTE =
   "quorate: note: some clients are not shown. They have just left, or the node runs 0.7.0, which shows another user's client only to administrators";

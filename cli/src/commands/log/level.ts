@@ -1,11 +1,11 @@
-import type { LogLevel, Quorate } from "@quorate/sdk";
-import { withClient } from "../../client/client.js";
-import { type ReachedMember, reachMembers } from "../../cluster/member-endpoints.js";
-import { NODE_STATUS_TIMEOUT_MS } from "../../cluster/node-statuses.js";
-import { defineCommand } from "../../command.js";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { tableLines } from "../../output/table.js";
+import type { LogLevel, Quorate } from "#sdk";
+import { withClient } from "../../client/client.ts";
+import { type ReachedMember, reachMembers } from "../../cluster/member-endpoints.ts";
+import { NODE_STATUS_TIMEOUT_MS } from "../../cluster/node-statuses.ts";
+import { defineCommand } from "../../command.ts";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import { tableLines } from "../../output/table.ts";
 
 const levels = ["trace", "debug", "info", "warn", "error", "fatal", "silent"] as const;
 

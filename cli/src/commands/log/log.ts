@@ -1,5 +1,5 @@
-import type { CommandGroup } from "../../command.js";
-import { logLevel } from "./level.js";
+import type { CommandGroup } from "../../command.ts";
+import { logLevel } from "./level.ts";
 
 /** `quorate log …`: controls logging on the nodes. */
 export const log: CommandGroup = {

@@ -1,6 +1,6 @@
-import type { Member } from "@quorate/sdk";
 import { expect, it } from "vitest";
-import { joinEndpoints } from "./add.js";
+import type { Member } from "#sdk";
+import { joinEndpoints } from "./add.ts";
 
 const member = (name: string, clientEndpoint: string): Member => {
   const rest = { memberId: "", learner: false, leader: false, format: 0, zone: "", leaderPriority: 50 };

@@ -1,9 +1,9 @@
-import type { Member } from "@quorate/sdk";
-import { withClient } from "../../client/client.js";
-import { adjacentAddresses, isLoopback } from "../../cluster/node-addresses.js";
-import { type CommandContext, defineCommand } from "../../command.js";
-import { memberJson } from "../../output/member-table.js";
-import { CONFIGURATION_FILE } from "../init/layout.js";
+import type { Member } from "#sdk";
+import { withClient } from "../../client/client.ts";
+import { adjacentAddresses, isLoopback } from "../../cluster/node-addresses.ts";
+import { type CommandContext, defineCommand } from "../../command.ts";
+import { memberJson } from "../../output/member-table.ts";
+import { CONFIGURATION_FILE } from "../init/layout.ts";
 
 /** `quorate member add`: adds a learner, and prints the command that starts its node. */
 export const memberAdd = defineCommand({

@@ -1,14 +1,14 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { parseDurationMs } from "../../arguments/duration.js";
-import { wholeNumber } from "../../arguments/whole-number.js";
-import { resolveConnection } from "../../client/reserved.js";
-import { NODE_STATUS_TIMEOUT_MS } from "../../cluster/node-statuses.js";
-import { Surveyor } from "../../cluster/survey.js";
-import { defineCommand } from "../../command.js";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { hasCode } from "../../errors/has-code.js";
-import { type Departure, findMember, obstaclesTo } from "./departure.js";
+import { parseDurationMs } from "../../arguments/duration.ts";
+import { wholeNumber } from "../../arguments/whole-number.ts";
+import { resolveConnection } from "../../client/reserved.ts";
+import { NODE_STATUS_TIMEOUT_MS } from "../../cluster/node-statuses.ts";
+import { Surveyor } from "../../cluster/survey.ts";
+import { defineCommand } from "../../command.ts";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import { hasCode } from "../../errors/has-code.ts";
+import { type Departure, findMember, obstaclesTo } from "./departure.ts";
 
 /** Milliseconds between two samples, in which healthy followers apply what was committed at the first. */
 const SAMPLE_INTERVAL_MS = 500;

@@ -1,6 +1,6 @@
-import type { StatusInfo } from "@quorate/common/health/survey";
 import { expect, it } from "vitest";
-import { type Departure, obstaclesTo, type Sample } from "./departure.js";
+import type { StatusInfo } from "#common/health/survey";
+import { type Departure, obstaclesTo, type Sample } from "./departure.ts";
 
 /** How a node differs from a healthy follower of n1; "down" if it does not respond. */
 type Difference = Partial<StatusInfo> | "down";

@@ -1,5 +1,5 @@
-import { majorityOf } from "@quorate/common/health/membership";
-import type { ClusterSurvey, MemberInfo, StatusInfo } from "@quorate/common/health/survey";
+import { majorityOf } from "#common/health/membership";
+import type { ClusterSurvey, MemberInfo, StatusInfo } from "#common/health/survey";
 
 /** What is about to happen to a member. */
 export interface Departure {

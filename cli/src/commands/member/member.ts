@@ -1,17 +1,17 @@
-import { decisiveZone } from "@quorate/common/health/membership";
-import { shellWord } from "@quorate/common/shell-word";
-import type { Quorate } from "@quorate/sdk";
-import { withClient } from "../../client/client.js";
-import { type CommandGroup, defineCommand } from "../../command.js";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { lostTolerance } from "../../output/lost-tolerance.js";
-import { memberJson, memberTable } from "../../output/member-table.js";
-import type { Terminal } from "../../terminal.js";
-import { memberAdd } from "./add.js";
-import { memberCheck } from "./check.js";
-import { memberReplace } from "./replace.js";
-import { memberScale } from "./scale.js";
+import { decisiveZone } from "#common/health/membership";
+import { shellWord } from "#common/shell-word";
+import type { Quorate } from "#sdk";
+import { withClient } from "../../client/client.ts";
+import { type CommandGroup, defineCommand } from "../../command.ts";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import { lostTolerance } from "../../output/lost-tolerance.ts";
+import { memberJson, memberTable } from "../../output/member-table.ts";
+import type { Terminal } from "../../terminal.ts";
+import { memberAdd } from "./add.ts";
+import { memberCheck } from "./check.ts";
+import { memberReplace } from "./replace.ts";
+import { memberScale } from "./scale.ts";
 
 const memberList = defineCommand({
   name: "member list",

@@ -1,7 +1,7 @@
-import { withClient } from "../../client/client.js";
-import { defineCommand } from "../../command.js";
-import { memberJson } from "../../output/member-table.js";
-import { joinEndpoints, startCommand, startText } from "./add.js";
+import { withClient } from "../../client/client.ts";
+import { defineCommand } from "../../command.ts";
+import { memberJson } from "../../output/member-table.ts";
+import { joinEndpoints, startCommand, startText } from "./add.ts";
 
 /** `quorate member replace`: replaces a member that has lost its data with a new learner. */
 export const memberReplace = defineCommand({

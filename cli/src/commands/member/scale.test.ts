@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { scalingPlan } from "./scale.js";
+import { scalingPlan } from "./scale.ts";
 
 const plan = (names: string, count: number) =>
   scalingPlan(

@@ -1,10 +1,10 @@
-import { MEMBERS_MAX } from "@quorate/common/member-limit";
-import type { Member, Quorate } from "@quorate/sdk";
-import { wholeNumber } from "../../arguments/whole-number.js";
-import { withClient } from "../../client/client.js";
-import { defineCommand } from "../../command.js";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
+import { MEMBERS_MAX } from "#common/member-limit";
+import type { Member, Quorate } from "#sdk";
+import { wholeNumber } from "../../arguments/whole-number.ts";
+import { withClient } from "../../client/client.ts";
+import { defineCommand } from "../../command.ts";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
 
 /** `quorate member scale`: makes the members match the pods of a StatefulSet. */
 export const memberScale = defineCommand({

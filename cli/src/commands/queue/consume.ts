@@ -1,13 +1,13 @@
-import { JobFailed, type Message, type Quorate } from "@quorate/sdk";
-import { fenceVariables } from "../../arguments/job-fence.js";
-import { wholeNumber } from "../../arguments/whole-number.js";
-import { withClient } from "../../client/client.js";
-import { defineCommand } from "../../command.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { requireProcessGroups } from "../../programs/platform.js";
-import { interruptedBefore, untilInterrupted } from "../../signals/interruption.js";
-import { runHeldCommand } from "../lock/held-command.js";
-import { jobOptions, readJobTimes, readRequiredCommand } from "../lock/hold-options.js";
+import { JobFailed, type Message, type Quorate } from "#sdk";
+import { fenceVariables } from "../../arguments/job-fence.ts";
+import { wholeNumber } from "../../arguments/whole-number.ts";
+import { withClient } from "../../client/client.ts";
+import { defineCommand } from "../../command.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import { requireProcessGroups } from "../../programs/platform.ts";
+import { interruptedBefore, untilInterrupted } from "../../signals/interruption.ts";
+import { runHeldCommand } from "../lock/held-command.ts";
+import { jobOptions, readJobTimes, readRequiredCommand } from "../lock/hold-options.ts";
 
 /** `quorate queue consume KEY -- command`: runs a command for each message, until Ctrl-C. */
 export const queueConsume = defineCommand({

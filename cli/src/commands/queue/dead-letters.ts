@@ -1,15 +1,15 @@
-import { toSeconds } from "@quorate/common/health/jobs";
-import { nameOf } from "@quorate/common/key-paths";
-import { QueuePaths } from "@quorate/common/recipes/message-queues";
-import type { DeadLetter } from "@quorate/sdk";
-import { wholeNumber } from "../../arguments/whole-number.js";
-import { withClient } from "../../client/client.js";
-import { type CommandContext, defineCommand } from "../../command.js";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { valueJson, valueLine } from "../../output/entry.js";
-import { count } from "../../output/quantity.js";
-import { tableLines } from "../../output/table.js";
+import { toSeconds } from "#common/health/jobs";
+import { nameOf } from "#common/key-paths";
+import { QueuePaths } from "#common/recipes/message-queues";
+import type { DeadLetter } from "#sdk";
+import { wholeNumber } from "../../arguments/whole-number.ts";
+import { withClient } from "../../client/client.ts";
+import { type CommandContext, defineCommand } from "../../command.ts";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import { valueJson, valueLine } from "../../output/entry.ts";
+import { count } from "../../output/quantity.ts";
+import { tableLines } from "../../output/table.ts";
 
 const key = {
   describe: "The queue, an absolute path",

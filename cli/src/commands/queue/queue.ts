@@ -1,10 +1,10 @@
-import { parseDurationMs } from "../../arguments/duration.js";
-import { fenceOptions, readFence } from "../../arguments/fence-options.js";
-import { wholeNumber } from "../../arguments/whole-number.js";
-import { withClient } from "../../client/client.js";
-import { type CommandGroup, defineCommand } from "../../command.js";
-import { queueConsume } from "./consume.js";
-import { queueDead, queueDiscard, queueRedrive } from "./dead-letters.js";
+import { parseDurationMs } from "../../arguments/duration.ts";
+import { fenceOptions, readFence } from "../../arguments/fence-options.ts";
+import { wholeNumber } from "../../arguments/whole-number.ts";
+import { withClient } from "../../client/client.ts";
+import { type CommandGroup, defineCommand } from "../../command.ts";
+import { queueConsume } from "./consume.ts";
+import { queueDead, queueDiscard, queueRedrive } from "./dead-letters.ts";
 
 const queueSend = defineCommand({
   name: "queue send",

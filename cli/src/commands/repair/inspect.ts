@@ -1,9 +1,9 @@
-import { defineCommand } from "../../command.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { loadRepair } from "../../server-main.js";
-import { inspectionText } from "./inspection-text.js";
-import { dataDirectoryAt } from "./node-folder.js";
-import { translateErrors } from "./server-errors.js";
+import { defineCommand } from "../../command.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import { loadRepair } from "../../server-main.ts";
+import { inspectionText } from "./inspection-text.ts";
+import { dataDirectoryAt } from "./node-folder.ts";
+import { translateErrors } from "./server-errors.ts";
 
 /** `quorate inspect DATA-DIR`: describes a data directory and checks whether a node could start from it. */
 export const inspect = defineCommand({

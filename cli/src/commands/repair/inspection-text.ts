@@ -1,7 +1,7 @@
 import { basename } from "node:path";
-import type { Inspection, LogReport, SegmentReport } from "@quorate/server/repair";
-import { count } from "../../output/quantity.js";
-import { type Column, fieldLines, tableLines } from "../../output/table.js";
+import type { Inspection, LogReport, SegmentReport } from "#server/repair";
+import { count } from "../../output/quantity.ts";
+import { type Column, fieldLines, tableLines } from "../../output/table.ts";
 
 const memberColumns: readonly Column[] = [
   { heading: "MEMBER", align: "left" },

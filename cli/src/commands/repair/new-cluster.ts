@@ -1,9 +1,9 @@
-import { shellWord } from "@quorate/common/shell-word";
-import type { Recovered } from "@quorate/server/repair";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { count } from "../../output/quantity.js";
-import { CONFIGURATION_FILE } from "../init/layout.js";
+import { shellWord } from "#common/shell-word";
+import type { Recovered } from "#server/repair";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import { count } from "../../output/quantity.ts";
+import { CONFIGURATION_FILE } from "../init/layout.ts";
 
 /** The options of a command that creates the data directory of a new cluster. */
 export const newClusterOptions = {

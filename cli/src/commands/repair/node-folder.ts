@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { CONFIGURATION_FILE, DATA_FOLDER } from "../init/layout.js";
+import { CONFIGURATION_FILE, DATA_FOLDER } from "../init/layout.ts";
 
 /** Returns the data directory inside a node's folder from `quorate init`, and any other path unchanged. */
 export function dataDirectoryAt(path: string): string {

@@ -1,12 +1,12 @@
-import type { Inspection } from "@quorate/server/repair";
-import { defineCommand } from "../../command.js";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { loadRepair } from "../../server-main.js";
-import type { Terminal } from "../../terminal.js";
-import { missingFlags, newClusterOptions, newClusterText } from "./new-cluster.js";
-import { dataDirectoryAt } from "./node-folder.js";
-import { translateErrors } from "./server-errors.js";
+import type { Inspection } from "#server/repair";
+import { defineCommand } from "../../command.ts";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import { loadRepair } from "../../server-main.ts";
+import type { Terminal } from "../../terminal.ts";
+import { missingFlags, newClusterOptions, newClusterText } from "./new-cluster.ts";
+import { dataDirectoryAt } from "./node-folder.ts";
+import { translateErrors } from "./server-errors.ts";
 
 /** `quorate recover`: creates a new cluster from the data of one surviving node. */
 export const recover = defineCommand({

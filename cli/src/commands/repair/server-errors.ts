@@ -1,5 +1,5 @@
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
 
 /** The names of server errors whose messages can be shown without a stack trace. */
 const exitCodesByName = new Map([

@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { join, posix } from "node:path";
-import { defineCommand } from "../../command.js";
-import { tableLines } from "../../output/table.js";
-import { runbooksFolder } from "../../runbooks-folder.js";
+import { defineCommand } from "../../command.ts";
+import { tableLines } from "../../output/table.ts";
+import { runbooksFolder } from "../../runbooks-folder.ts";
 
 /** The runbook pages, in the order of `docs/troubleshooting.md`. */
 export const runbookPages = [

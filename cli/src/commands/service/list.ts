@@ -1,16 +1,16 @@
-import { directoryOf } from "@quorate/common/key-paths";
-import { clientsOf } from "@quorate/common/recipes/contender-details";
-import { eachPermitted } from "@quorate/common/recipes/each-limited";
-import { searchPaths } from "@quorate/common/recipes/path-search";
-import { indicatesService, mayBeInstance, parseInstance } from "@quorate/common/recipes/service-instances";
-import type { Quorate } from "@quorate/sdk";
-import { filterOption, matches } from "../../arguments/filter-option.js";
-import { withClient } from "../../client/client.js";
-import { storeReader } from "../../client/store-reader.js";
-import { defineCommand } from "../../command.js";
-import { instanceCells, instanceTable, type ListedInstance } from "../../output/instance-table.js";
-import { reportOmissions } from "../../output/omissions.js";
-import { listEntries } from "../keys/listing.js";
+import { directoryOf } from "#common/key-paths";
+import { clientsOf } from "#common/recipes/contender-details";
+import { eachPermitted } from "#common/recipes/each-limited";
+import { searchPaths } from "#common/recipes/path-search";
+import { indicatesService, mayBeInstance, parseInstance } from "#common/recipes/service-instances";
+import type { Quorate } from "#sdk";
+import { filterOption, matches } from "../../arguments/filter-option.ts";
+import { withClient } from "../../client/client.ts";
+import { storeReader } from "../../client/store-reader.ts";
+import { defineCommand } from "../../command.ts";
+import { instanceCells, instanceTable, type ListedInstance } from "../../output/instance-table.ts";
+import { reportOmissions } from "../../output/omissions.ts";
+import { listEntries } from "../keys/listing.ts";
 
 /** `quorate service ls [SERVICE]`: lists the registered instances of one service or of all services. */
 export const serviceList = defineCommand({

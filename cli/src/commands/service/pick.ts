@@ -1,7 +1,7 @@
-import { withClient } from "../../client/client.js";
-import { defineCommand } from "../../command.js";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
+import { withClient } from "../../client/client.ts";
+import { defineCommand } from "../../command.ts";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
 
 /** `quorate service pick SERVICE`: prints the address of one available instance. */
 export const servicePick = defineCommand({

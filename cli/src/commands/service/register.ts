@@ -1,12 +1,12 @@
-import type { RegisterOptions } from "@quorate/sdk";
-import { parseDurationMs } from "../../arguments/duration.js";
-import { wholeNumber } from "../../arguments/whole-number.js";
-import { withClient } from "../../client/client.js";
-import { defineCommand } from "../../command.js";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { runProgram } from "../../programs/run-program.js";
-import { listenForInterruption, untilAborted } from "../../signals/interruption.js";
+import type { RegisterOptions } from "#sdk";
+import { parseDurationMs } from "../../arguments/duration.ts";
+import { wholeNumber } from "../../arguments/whole-number.ts";
+import { withClient } from "../../client/client.ts";
+import { defineCommand } from "../../command.ts";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import { runProgram } from "../../programs/run-program.ts";
+import { listenForInterruption, untilAborted } from "../../signals/interruption.ts";
 
 /** `quorate service register SERVICE ADDRESS`: registers an instance until Ctrl-C. */
 export const serviceRegister = defineCommand({

@@ -1,8 +1,8 @@
-import type { CommandGroup } from "../../command.js";
-import { serviceList } from "./list.js";
-import { servicePick } from "./pick.js";
-import { serviceRegister } from "./register.js";
-import { serviceWatch } from "./watch.js";
+import type { CommandGroup } from "../../command.ts";
+import { serviceList } from "./list.ts";
+import { servicePick } from "./pick.ts";
+import { serviceRegister } from "./register.ts";
+import { serviceWatch } from "./watch.ts";
 
 /** `quorate service …`: registers and discovers service instances. */
 export const service: CommandGroup = {

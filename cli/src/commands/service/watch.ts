@@ -1,9 +1,9 @@
-import type { ServiceInstance } from "@quorate/sdk";
-import { withClient } from "../../client/client.js";
-import { defineCommand } from "../../command.js";
-import { forEachState, runForState } from "../../programs/each-state.js";
-import { untilInterrupted } from "../../signals/interruption.js";
-import { readOptionalCommand } from "../lock/hold-options.js";
+import type { ServiceInstance } from "#sdk";
+import { withClient } from "../../client/client.ts";
+import { defineCommand } from "../../command.ts";
+import { forEachState, runForState } from "../../programs/each-state.ts";
+import { untilInterrupted } from "../../signals/interruption.ts";
+import { readOptionalCommand } from "../lock/hold-options.ts";
 
 /**
  * `quorate service watch SERVICE`: prints instances as they are added, changed or removed, until interrupted.

@@ -1,10 +1,10 @@
-import { wholeNumber } from "../../arguments/whole-number.js";
-import { defineCommand } from "../../command.js";
-import { loadRepair } from "../../server-main.js";
-import { dataText, missingFlags, newClusterOptions, newClusterText } from "../repair/new-cluster.js";
-import { dataDirectoryAt } from "../repair/node-folder.js";
-import { translateErrors } from "../repair/server-errors.js";
-import { readPieces, withSourceInErrors } from "./snapshot-input.js";
+import { wholeNumber } from "../../arguments/whole-number.ts";
+import { defineCommand } from "../../command.ts";
+import { loadRepair } from "../../server-main.ts";
+import { dataText, missingFlags, newClusterOptions, newClusterText } from "../repair/new-cluster.ts";
+import { dataDirectoryAt } from "../repair/node-folder.ts";
+import { translateErrors } from "../repair/server-errors.ts";
+import { readPieces, withSourceInErrors } from "./snapshot-input.ts";
 
 const NEXT_STEPS = `Restore the snapshot on the other nodes too, and start all of them with their usual options.
 That needs --auto-replace, as from \`quorate init\`: for other setups, see \`quorate snapshot restore --help\`.

@@ -1,13 +1,13 @@
 import { writeFileSync } from "node:fs";
 import { open } from "node:fs/promises";
-import { type SnapshotHeader, SnapshotReader, snapshotBytes } from "@quorate/common/backup/snapshot-file";
-import { withClient } from "../../client/client.js";
-import { type CommandContext, defineCommand } from "../../command.js";
-import { writeAtomic } from "../../files/atomic-write.js";
-import { ignoreBackup } from "../../files/git-ignore.js";
-import { byteProgress } from "../../output/progress.js";
-import { bytes } from "../../output/quantity.js";
-import { withSourceInErrors } from "./snapshot-input.js";
+import { type SnapshotHeader, SnapshotReader, snapshotBytes } from "#common/backup/snapshot-file";
+import { withClient } from "../../client/client.ts";
+import { type CommandContext, defineCommand } from "../../command.ts";
+import { writeAtomic } from "../../files/atomic-write.ts";
+import { ignoreBackup } from "../../files/git-ignore.ts";
+import { byteProgress } from "../../output/progress.ts";
+import { bytes } from "../../output/quantity.ts";
+import { withSourceInErrors } from "./snapshot-input.ts";
 
 /** `quorate snapshot save FILE`: downloads a copy of a node's state. */
 export const snapshotSave = defineCommand({

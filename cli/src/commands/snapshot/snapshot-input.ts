@@ -1,8 +1,8 @@
 import { closeSync, fstatSync, openSync, readSync } from "node:fs";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { byteProgress } from "../../output/progress.js";
-import type { Terminal } from "../../terminal.js";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import { byteProgress } from "../../output/progress.ts";
+import type { Terminal } from "../../terminal.ts";
 
 /** The read size in bytes: large enough for few system calls, and small enough for the CPU cache. */
 const PIECE_BYTES = 262_144;

@@ -1,7 +1,7 @@
-import type { CommandGroup } from "../../command.js";
-import { snapshotRestore } from "./restore.js";
-import { snapshotSave } from "./save.js";
-import { snapshotVerify } from "./verify.js";
+import type { CommandGroup } from "../../command.ts";
+import { snapshotRestore } from "./restore.ts";
+import { snapshotSave } from "./save.ts";
+import { snapshotVerify } from "./verify.ts";
 
 /** `quorate snapshot …`: physical backups, which copy a node's state file instead of reading its keys. */
 export const snapshot: CommandGroup = {

@@ -1,9 +1,9 @@
-import { SnapshotReader, snapshotBytes } from "@quorate/common/backup/snapshot-file";
-import { defineCommand } from "../../command.js";
-import { ago, bytes } from "../../output/quantity.js";
-import { loadRepair } from "../../server-main.js";
-import { translateErrors } from "../repair/server-errors.js";
-import { readPieces, withSourceInErrors } from "./snapshot-input.js";
+import { SnapshotReader, snapshotBytes } from "#common/backup/snapshot-file";
+import { defineCommand } from "../../command.ts";
+import { ago, bytes } from "../../output/quantity.ts";
+import { loadRepair } from "../../server-main.ts";
+import { translateErrors } from "../repair/server-errors.ts";
+import { readPieces, withSourceInErrors } from "./snapshot-input.ts";
 
 /** `quorate snapshot verify FILE`: checks that a snapshot is complete and not corrupted. */
 export const snapshotVerify = defineCommand({

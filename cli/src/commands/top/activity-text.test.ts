@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { colorsFor } from "../../output/colors.js";
-import type { Activity, NodeActivity } from "./activity.js";
-import { activityLines } from "./activity-text.js";
+import { colorsFor } from "../../output/colors.ts";
+import type { Activity, NodeActivity } from "./activity.ts";
+import { activityLines } from "./activity-text.ts";
 
 const node: NodeActivity = {
   name: "n1",

@@ -1,8 +1,8 @@
-import type { Colors } from "../../output/colors.js";
-import { bytes } from "../../output/quantity.js";
-import { type Column, tableLines } from "../../output/table.js";
-import type { Activity, NodeActivity } from "./activity.js";
-import type { ApplicationActivity } from "./applications.js";
+import type { Colors } from "../../output/colors.ts";
+import { bytes } from "../../output/quantity.ts";
+import { type Column, tableLines } from "../../output/table.ts";
+import type { Activity, NodeActivity } from "./activity.ts";
+import type { ApplicationActivity } from "./applications.ts";
 
 const nodeColumns: readonly Column[] = [
   { heading: "NODE", align: "left" },

@@ -1,8 +1,8 @@
-import { countedSince, mergeHistograms, quantileMs } from "@quorate/common/histogram";
-import type { DurationCounts, LeadershipChange, NodeReport } from "@quorate/sdk";
-import type { NodeRole } from "../../cluster/cluster-view.js";
-import type { Survey, SurveyedNode } from "../../cluster/survey.js";
-import { type ApplicationActivity, applicationsOf } from "./applications.js";
+import { countedSince, mergeHistograms, quantileMs } from "#common/histogram";
+import type { DurationCounts, LeadershipChange, NodeReport } from "#sdk";
+import type { NodeRole } from "../../cluster/cluster-view.ts";
+import type { Survey, SurveyedNode } from "../../cluster/survey.ts";
+import { type ApplicationActivity, applicationsOf } from "./applications.ts";
 
 /** A node's activity between two polls. Fields that the node did not report are null. */
 export interface NodeActivity {

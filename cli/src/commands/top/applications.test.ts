@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { applicationsOf } from "./applications.js";
+import { applicationsOf } from "./applications.ts";
 
 const counts = (reads) => ({ reads, writes: 0, receivedBytes: 0, sentBytes: 0 });
 const source = (id, application, reads) => ({ id, application, user: "", host: "h", ...counts(reads) });

@@ -1,5 +1,5 @@
-import { activityOf, combined, type LoadCounts, noLoad } from "@quorate/common/load-counts";
-import type { NodeReport } from "@quorate/sdk";
+import { activityOf, combined, type LoadCounts, noLoad } from "#common/load-counts";
+import type { NodeReport } from "#sdk";
 
 /** The load that one application of a user, or one host without a name, puts on the cluster. */
 export interface ApplicationActivity {

@@ -1,5 +1,5 @@
-import { ownSequence } from "../../output/control-characters.js";
-import type { Terminal } from "../../terminal.js";
+import { ownSequence } from "../../output/control-characters.ts";
+import type { Terminal } from "../../terminal.ts";
 
 const enter = ownSequence("\u001b[?1049h\u001b[?25l");
 const leave = ownSequence("\u001b[?25h\u001b[?1049l");

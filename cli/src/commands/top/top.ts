@@ -1,13 +1,13 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { parseDurationMs } from "../../arguments/duration.js";
-import { resolveConnection } from "../../client/reserved.js";
-import { Surveyor } from "../../cluster/survey.js";
-import { defineCommand } from "../../command.js";
-import { untilInterrupted } from "../../signals/interruption.js";
-import { listenForKeys } from "../dev/keys.js";
-import { activityBetween } from "./activity.js";
-import { activityLines } from "./activity-text.js";
-import { FullScreen } from "./full-screen.js";
+import { parseDurationMs } from "../../arguments/duration.ts";
+import { resolveConnection } from "../../client/reserved.ts";
+import { Surveyor } from "../../cluster/survey.ts";
+import { defineCommand } from "../../command.ts";
+import { untilInterrupted } from "../../signals/interruption.ts";
+import { listenForKeys } from "../dev/keys.ts";
+import { activityBetween } from "./activity.ts";
+import { activityLines } from "./activity-text.ts";
+import { FullScreen } from "./full-screen.ts";
 
 /** The line width used when stdout is not a terminal. */
 const COLUMNS_USUAL = 80;

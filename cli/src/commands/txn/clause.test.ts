@@ -1,7 +1,7 @@
-import * as sdk from "@quorate/sdk";
 import { describe, expect, it } from "vitest";
-import { exportedRecord, parsedLine } from "../keys/exported-key.js";
-import { clausesOf, compareOf, operationOf } from "./clause.js";
+import * as sdk from "#sdk";
+import { exportedRecord, parsedLine } from "../keys/exported-key.ts";
+import { clausesOf, compareOf, operationOf } from "./clause.ts";
 
 const exportedKey = (line: string, number: number) => exportedRecord(parsedLine(line, number), number);
 

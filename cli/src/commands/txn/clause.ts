@@ -1,8 +1,8 @@
-import { KEY_TTL_MS_MAX } from "@quorate/common/key-ttl";
-import type { TxnCompare, TxnOp } from "@quorate/sdk";
-import { parseDurationMs } from "../../arguments/duration.js";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
+import { KEY_TTL_MS_MAX } from "#common/key-ttl";
+import type { TxnCompare, TxnOp } from "#sdk";
+import { parseDurationMs } from "../../arguments/duration.ts";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
 
 /** The most keys that a node lists in one response. */
 const LISTED_KEYS_MAX = 10_000;
@@ -36,7 +36,7 @@ export function clausesOf(text: string): Clauses {
   return clauses;
 }
 
-type Sdk = Pick<typeof import("@quorate/sdk"), "compare" | "op">;
+type Sdk = Pick<typeof import("#sdk"), "compare" | "op">;
 
 const attributes = {
   version: "version",

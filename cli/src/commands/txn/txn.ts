@@ -1,15 +1,15 @@
-import type { TxnResult } from "@quorate/sdk";
-import { fenceOptions, readFence } from "../../arguments/fence-options.js";
-import { withClient } from "../../client/client.js";
-import { type CommandContext, defineCommand } from "../../command.js";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { readInputFile } from "../../files/read-input.js";
-import { textIn } from "../../files/text.js";
-import { entryJson, valueLine } from "../../output/entry.js";
-import { historyJson } from "../../output/json.js";
-import { count } from "../../output/quantity.js";
-import { type Clauses, clausesOf, compareOf, operationOf } from "./clause.js";
+import type { TxnResult } from "#sdk";
+import { fenceOptions, readFence } from "../../arguments/fence-options.ts";
+import { withClient } from "../../client/client.ts";
+import { type CommandContext, defineCommand } from "../../command.ts";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import { readInputFile } from "../../files/read-input.ts";
+import { textIn } from "../../files/text.ts";
+import { entryJson, valueLine } from "../../output/entry.ts";
+import { historyJson } from "../../output/json.ts";
+import { count } from "../../output/quantity.ts";
+import { type Clauses, clausesOf, compareOf, operationOf } from "./clause.ts";
 
 /** `quorate txn`: runs a transaction read from a file, stdin or options. */
 export const txn = defineCommand({
@@ -52,7 +52,7 @@ export const txn = defineCommand({
       context.terminal.error("quorate: the transaction is empty, so it changes nothing");
     }
     const fenced = readFence(argv);
-    const sdk = await import("@quorate/sdk");
+    const sdk = await import("#sdk");
     const spec = {
       compares: clauses.if.map((clause) => compareOf(clause, sdk)),
       then: clauses.then.map((clause) => operationOf(clause, sdk)),

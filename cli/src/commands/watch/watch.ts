@@ -1,20 +1,20 @@
-import { exportMetadata } from "@quorate/common/backup/exported-key";
-import type { WatchEvent } from "@quorate/sdk";
-import { parseDurationMs } from "../../arguments/duration.js";
-import { isSelected } from "../../arguments/prefix.js";
-import { wholeNumber } from "../../arguments/whole-number.js";
-import { withClient } from "../../client/client.js";
-import { defineCommand } from "../../command.js";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { changeJson, PREVIOUS_NOTE, valueJson, valueLine } from "../../output/entry.js";
-import { historyJson } from "../../output/json.js";
-import type { Output } from "../../output/output.js";
-import { type ProgramInput, runProgram } from "../../programs/run-program.js";
-import { interruptedBefore, untilInterrupted } from "../../signals/interruption.js";
-import { wholeStore } from "../keys/foreign-names.js";
-import { warnOfEtcdPrefix } from "../keys/listing.js";
-import { readOptionalCommand } from "../lock/hold-options.js";
+import { exportMetadata } from "#common/backup/exported-key";
+import type { WatchEvent } from "#sdk";
+import { parseDurationMs } from "../../arguments/duration.ts";
+import { isSelected } from "../../arguments/prefix.ts";
+import { wholeNumber } from "../../arguments/whole-number.ts";
+import { withClient } from "../../client/client.ts";
+import { defineCommand } from "../../command.ts";
+import { CommandFailure } from "../../errors/command-failure.ts";
+import { exitCode } from "../../errors/exit-code.ts";
+import { changeJson, PREVIOUS_NOTE, valueJson, valueLine } from "../../output/entry.ts";
+import { historyJson } from "../../output/json.ts";
+import type { Output } from "../../output/output.ts";
+import { type ProgramInput, runProgram } from "../../programs/run-program.ts";
+import { interruptedBefore, untilInterrupted } from "../../signals/interruption.ts";
+import { wholeStore } from "../keys/foreign-names.ts";
+import { warnOfEtcdPrefix } from "../keys/listing.ts";
+import { readOptionalCommand } from "../lock/hold-options.ts";
 
 /** `quorate watch PATH`: prints changes as they happen, until Ctrl-C. */
 export const watch = defineCommand({

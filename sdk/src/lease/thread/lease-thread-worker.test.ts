@@ -1,9 +1,9 @@
 import { MessageChannel } from "node:worker_threads";
 import { afterEach, expect, it, onTestFinished, vi } from "vitest";
-import { eventually } from "../../../../test/eventually.js";
-import { scriptedCluster } from "../../../test-support/scripted-cluster.js";
-import type { LeaseThreadData, LeaseThreadMessage } from "./lease-thread.js";
-import { SharedLease } from "./shared-lease.js";
+import { eventually } from "../../../../test/eventually.ts";
+import { scriptedCluster } from "../../../test-support/scripted-cluster.ts";
+import type { LeaseThreadData, LeaseThreadMessage } from "./lease-thread.ts";
+import { SharedLease } from "./shared-lease.ts";
 
 const { startNode, open } = scriptedCluster();
 
@@ -44,7 +44,7 @@ it("the lease thread sends its slow first keepalive early, regardless of its clo
   vi.doMock("node:worker_threads", () => ({ parentPort, workerData }));
   // Fake setInterval, because the worker's polling timer would outlive the test.
   vi.useFakeTimers({ toFake: ["setInterval"] });
-  await import("./lease-thread-worker.js");
+  await import("./lease-thread-worker.ts");
   await eventually(() => lease.validUntilMs > beforeMs);
   expect(lease.validUntilMs - beforeMs).toBeGreaterThan(0.05 * ttlMs);
   expect(lease.validUntilMs).toBeLessThanOrEqual(clockMs() + ttlMs);

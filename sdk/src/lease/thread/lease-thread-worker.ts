@@ -1,14 +1,14 @@
 import { parentPort, workerData } from "node:worker_threads";
-import { Connections } from "../../connection/connections.js";
-import { channelSecurity } from "../../endpoints/channel-security.js";
-import { EndpointPool } from "../../endpoints/endpoint-pool.js";
-import { HistoryBinding } from "../../endpoints/history-binding.js";
-import { TlsSource } from "../../endpoints/tls-source.js";
-import { resolveOptions } from "../../options/options.js";
-import { KeepAlives } from "../keep-alives.js";
-import { hedgeDelayMsOf } from "../lease-keeper.js";
-import type { ClockReading, LeaseThreadData, LeaseThreadMessage, LeaseThreadUpdate } from "./lease-thread.js";
-import { SharedLease } from "./shared-lease.js";
+import { Connections } from "../../connection/connections.ts";
+import { channelSecurity } from "../../endpoints/channel-security.ts";
+import { EndpointPool } from "../../endpoints/endpoint-pool.ts";
+import { HistoryBinding } from "../../endpoints/history-binding.ts";
+import { TlsSource } from "../../endpoints/tls-source.ts";
+import { resolveOptions } from "../../options/options.ts";
+import { KeepAlives } from "../keep-alives.ts";
+import { hedgeDelayMsOf } from "../lease-keeper.ts";
+import type { ClockReading, LeaseThreadData, LeaseThreadMessage, LeaseThreadUpdate } from "./lease-thread.ts";
+import { SharedLease } from "./shared-lease.ts";
 
 // The worker entry point of `LeaseThread`.
 

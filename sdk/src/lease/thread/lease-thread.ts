@@ -1,10 +1,10 @@
 import { existsSync } from "node:fs";
 import { Worker, type WorkerOptions } from "node:worker_threads";
-import type { EndpointPool } from "../../endpoints/endpoint-pool.js";
-import type { TlsOptions } from "../../endpoints/tls-source.js";
-import { Internal } from "../../errors/quorate-error.js";
-import type { BusyOptions } from "../../options/options.js";
-import { SharedLease } from "./shared-lease.js";
+import type { EndpointPool } from "../../endpoints/endpoint-pool.ts";
+import type { TlsOptions } from "../../endpoints/tls-source.ts";
+import { Internal } from "../../errors/quorate-error.ts";
+import type { BusyOptions } from "../../options/options.ts";
+import { SharedLease } from "./shared-lease.ts";
 
 /** Settings that may change while the thread runs, and are sent to it periodically. */
 export interface LeaseThreadUpdate {

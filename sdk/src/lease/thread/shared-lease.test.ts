@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { SharedLease } from "./shared-lease.js";
+import { SharedLease } from "./shared-lease.ts";
 
 beforeEach(() => {
   vi.useFakeTimers({ toFake: ["performance", "hrtime"] });

@@ -1,8 +1,8 @@
-import { BadArgument } from "../../arguments/bad-argument.js";
-import { call, options } from "../../arguments/call.js";
-import { positiveNumber, type Reader } from "../../arguments/readers.js";
-import { bounds } from "../../bounds.js";
-import { acquireOptions } from "../ownership/arguments.js";
+import { BadArgument } from "../../arguments/bad-argument.ts";
+import { call, options } from "../../arguments/call.ts";
+import { positiveNumber, type Reader } from "../../arguments/readers.ts";
+import { bounds } from "../../bounds.ts";
+import { acquireOptions } from "../ownership/arguments.ts";
 
 /** Validates the number of parties, which is limited because one transaction admits them all. */
 export const parties: Reader<number> = (given) => {

@@ -1,9 +1,9 @@
-import { op } from "../../kv/op.js";
-import { sequentialPath } from "../../kv/sequential-path.js";
-import { unlessAborted } from "../../process/timeout.js";
-import { leaveQueue } from "../ownership/departure.js";
-import type { QueueEntry } from "../ownership/queue.js";
-import type { QueueClient } from "../ownership/queue-client.js";
+import { op } from "../../kv/op.ts";
+import { sequentialPath } from "../../kv/sequential-path.ts";
+import { unlessAborted } from "../../process/timeout.ts";
+import { leaveQueue } from "../ownership/departure.ts";
+import type { QueueEntry } from "../ownership/queue.ts";
+import type { QueueClient } from "../ownership/queue-client.ts";
 
 /**
  * Pending cleanups by session and barrier key. Each resolves once the entries of all abandoned calls are

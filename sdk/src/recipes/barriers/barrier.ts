@@ -1,23 +1,23 @@
 import { isSequentialEntry } from "#common/recipes/lock-queues";
-import { Closed, type QuorateError, SessionExpired } from "../../errors/quorate-error.js";
-import { compare } from "../../kv/compare.js";
-import type { Entry } from "../../kv/entry.js";
-import { op } from "../../kv/op.js";
-import { onAbort } from "../../process/abort-listeners.js";
-import { Handle } from "../../process/handle.js";
-import { lazyAbortController } from "../../process/lazy-abort-controller.js";
-import { pause, RETRY_PAUSE_MS } from "../../process/retry.js";
-import { within } from "../../process/timeout.js";
-import { Cache } from "../cache/cache.js";
-import type { CacheSource } from "../cache/subtree-feed.js";
-import { leaveQueue, untilLeft } from "../ownership/departure.js";
-import type { AcquireOptions } from "../ownership/options.js";
-import { goneError } from "../ownership/own-entry.js";
-import type { QueueEntry } from "../ownership/queue.js";
-import type { SessionClient } from "../ownership/queue-client.js";
-import { whileWaiting } from "../ownership/waiting.js";
-import { barrierCalls } from "./arguments.js";
-import { arrive, withdraw } from "./arrival.js";
+import { Closed, type QuorateError, SessionExpired } from "../../errors/quorate-error.ts";
+import { compare } from "../../kv/compare.ts";
+import type { Entry } from "../../kv/entry.ts";
+import { op } from "../../kv/op.ts";
+import { onAbort } from "../../process/abort-listeners.ts";
+import { Handle } from "../../process/handle.ts";
+import { lazyAbortController } from "../../process/lazy-abort-controller.ts";
+import { pause, RETRY_PAUSE_MS } from "../../process/retry.ts";
+import { within } from "../../process/timeout.ts";
+import { Cache } from "../cache/cache.ts";
+import type { CacheSource } from "../cache/subtree-feed.ts";
+import { leaveQueue, untilLeft } from "../ownership/departure.ts";
+import type { AcquireOptions } from "../ownership/options.ts";
+import { goneError } from "../ownership/own-entry.ts";
+import type { QueueEntry } from "../ownership/queue.ts";
+import type { SessionClient } from "../ownership/queue-client.ts";
+import { whileWaiting } from "../ownership/waiting.ts";
+import { barrierCalls } from "./arguments.ts";
+import { arrive, withdraw } from "./arrival.ts";
 
 /**
  * One party in a round of a double barrier: a fixed number of parties enter together, and continue together

@@ -1,14 +1,14 @@
-import { duration } from "../../errors/duration.js";
-import { Cancelled, Compacted, type DeadlineExceeded, InvalidArgument } from "../../errors/quorate-error.js";
-import { waitTimeout } from "../../errors/wait-timeout.js";
-import type { Entry } from "../../kv/entry.js";
-import type { ReadOptions } from "../../kv/options.js";
-import type { GetOutcome } from "../../kv/outcome.js";
-import { onAbort } from "../../process/abort-listeners.js";
-import { retryTemporary } from "../../process/retry.js";
-import { untilDeadline } from "../../process/timeout.js";
-import type { Watch, WatchOptions } from "../../watch/watch-event.js";
-import type { AcquireOptions } from "../ownership/options.js";
+import { duration } from "../../errors/duration.ts";
+import { Cancelled, Compacted, type DeadlineExceeded, InvalidArgument } from "../../errors/quorate-error.ts";
+import { waitTimeout } from "../../errors/wait-timeout.ts";
+import type { Entry } from "../../kv/entry.ts";
+import type { ReadOptions } from "../../kv/options.ts";
+import type { GetOutcome } from "../../kv/outcome.ts";
+import { onAbort } from "../../process/abort-listeners.ts";
+import { retryTemporary } from "../../process/retry.ts";
+import { untilDeadline } from "../../process/timeout.ts";
+import type { Watch, WatchOptions } from "../../watch/watch-event.ts";
+import type { AcquireOptions } from "../ownership/options.ts";
 
 /** The client methods that `until` uses. They keep working when the session is replaced. */
 export interface ConditionClient {

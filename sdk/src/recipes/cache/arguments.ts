@@ -1,16 +1,16 @@
-import { unexpected } from "../../arguments/bad-argument.js";
-import { argument, call, options } from "../../arguments/call.js";
-import { optionsOf } from "../../arguments/option-reader.js";
-import { callOptions, path } from "../../arguments/parameters.js";
+import { unexpected } from "../../arguments/bad-argument.ts";
+import { argument, call, options } from "../../arguments/call.ts";
+import { optionsOf } from "../../arguments/option-reader.ts";
+import { callOptions, path } from "../../arguments/parameters.ts";
 import {
   durationOrInfinity,
   listener,
   positiveNumber,
   syncCallable,
   wholeNumber,
-} from "../../arguments/readers.js";
-import type { CacheOptions } from "./cache-options.js";
-import type { CacheUpdate } from "./cache-update.js";
+} from "../../arguments/readers.ts";
+import type { CacheOptions } from "./cache-options.ts";
+import type { CacheUpdate } from "./cache-update.ts";
 
 export const cacheOptions = optionsOf<CacheOptions>({
   entriesMax: positiveNumber,

@@ -1,5 +1,5 @@
-import type { Entry } from "../../kv/entry.js";
-import type { CacheChange } from "./cache-update.js";
+import type { Entry } from "../../kv/entry.ts";
+import type { CacheChange } from "./cache-update.ts";
 
 /** Returns the index keys of an entry: one, an array of several, or undefined for none. */
 export type KeysOf<Key> = (entry: Entry) => Key | readonly Key[] | undefined;

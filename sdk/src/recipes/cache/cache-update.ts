@@ -1,4 +1,4 @@
-import type { Entry } from "../../kv/entry.js";
+import type { Entry } from "../../kv/entry.ts";
 
 /** A change of one key. */
 export interface CacheChange {

@@ -1,13 +1,13 @@
-import { ErrorCode } from "@quorate/proto";
 import { describe, expect, it } from "vitest";
-import { eventually } from "../../../../test/eventually.js";
-import { collectWarnings } from "../../../../test/warnings.js";
-import { scriptedCluster } from "../../../test-support/scripted-cluster.js";
-import { steadyClock } from "../../../test-support/steady-clock.js";
-import { Cancelled, Closed, DeadlineExceeded, HistoryChanged, TooLarge } from "../../errors/quorate-error.js";
-import { op } from "../../kv/op.js";
-import type { Cache } from "./cache.js";
-import type { CacheUpdate } from "./cache-update.js";
+import { ErrorCode } from "#proto";
+import { eventually } from "../../../../test/eventually.ts";
+import { collectWarnings } from "../../../../test/warnings.ts";
+import { scriptedCluster } from "../../../test-support/scripted-cluster.ts";
+import { steadyClock } from "../../../test-support/steady-clock.ts";
+import { Cancelled, Closed, DeadlineExceeded, HistoryChanged, TooLarge } from "../../errors/quorate-error.ts";
+import { op } from "../../kv/op.ts";
+import type { Cache } from "./cache.ts";
+import type { CacheUpdate } from "./cache-update.ts";
 
 steadyClock();
 

@@ -1,20 +1,20 @@
-import { bounds } from "../../bounds.js";
-import { duration } from "../../errors/duration.js";
-import { Cancelled, Closed, HistoryChanged } from "../../errors/quorate-error.js";
-import { waitTimeout } from "../../errors/wait-timeout.js";
-import type { Entry } from "../../kv/entry.js";
-import { onAbort } from "../../process/abort-listeners.js";
-import type { CallOptions } from "../../process/call-options.js";
-import { Deadline } from "../../process/deadline.js";
-import { Handle } from "../../process/handle.js";
-import { notifyAll } from "../../process/notify-all.js";
-import { untilDeadline, within } from "../../process/timeout.js";
-import { cacheCalls } from "./arguments.js";
-import { CacheIndex, type KeysOf } from "./cache-index.js";
-import type { CacheOptions } from "./cache-options.js";
-import type { CacheChange, CacheUpdate } from "./cache-update.js";
-import { CachedEntries } from "./cached-entries.js";
-import { type CacheSource, type FeedEvent, feedSubtree, type Position } from "./subtree-feed.js";
+import { bounds } from "../../bounds.ts";
+import { duration } from "../../errors/duration.ts";
+import { Cancelled, Closed, HistoryChanged } from "../../errors/quorate-error.ts";
+import { waitTimeout } from "../../errors/wait-timeout.ts";
+import type { Entry } from "../../kv/entry.ts";
+import { onAbort } from "../../process/abort-listeners.ts";
+import type { CallOptions } from "../../process/call-options.ts";
+import { Deadline } from "../../process/deadline.ts";
+import { Handle } from "../../process/handle.ts";
+import { notifyAll } from "../../process/notify-all.ts";
+import { untilDeadline, within } from "../../process/timeout.ts";
+import { cacheCalls } from "./arguments.ts";
+import { CacheIndex, type KeysOf } from "./cache-index.ts";
+import type { CacheOptions } from "./cache-options.ts";
+import type { CacheChange, CacheUpdate } from "./cache-update.ts";
+import { CachedEntries } from "./cached-entries.ts";
+import { type CacheSource, type FeedEvent, feedSubtree, type Position } from "./subtree-feed.ts";
 
 /** How long a reader with a fallback waits for the cluster by default, in milliseconds. */
 const FALLBACK_AFTER_MS = 2_000;

@@ -1,6 +1,6 @@
-import { TooLarge } from "../../errors/quorate-error.js";
-import type { Entry } from "../../kv/entry.js";
-import type { CacheLimits } from "./cache-options.js";
+import { TooLarge } from "../../errors/quorate-error.ts";
+import type { Entry } from "../../kv/entry.ts";
+import type { CacheLimits } from "./cache-options.ts";
 
 /** The approximate memory overhead per entry, in bytes, excluding its path and value. */
 const ENTRY_OVERHEAD_BYTES = 256;

@@ -1,6 +1,6 @@
 import { parseSnapshot, type ReaderSnapshot } from "#common/recipes/reader-snapshots";
-import { warn } from "../../process/warning.js";
-import type { FallbackOptions } from "./cache-options.js";
+import { warn } from "../../process/warning.ts";
+import type { FallbackOptions } from "./cache-options.ts";
 
 /** Reads the `fallback` of a reader of `path`. An empty one is no fallback. */
 export function fallbackOf(path: string, { fallback }: FallbackOptions): ReaderSnapshot | undefined {

@@ -1,4 +1,4 @@
-import type { Cache } from "./cache.js";
+import type { Cache } from "./cache.ts";
 
 /** A state is stale after this many milliseconds without confirmation, which normally arrives every 5 s. */
 const SILENT_MAX_MS = 15_000;

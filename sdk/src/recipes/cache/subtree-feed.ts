@@ -1,9 +1,9 @@
-import { isFinal } from "../../errors/classification.js";
-import { Compacted, HistoryChanged } from "../../errors/quorate-error.js";
-import { RejectionBackoff } from "../../process/retry.js";
-import type { ProgressWatchOptions, Watch, WatchEvent, WatchProgress } from "../../watch/watch-event.js";
-import type { CacheLimits } from "./cache-options.js";
-import { CachedEntries } from "./cached-entries.js";
+import { isFinal } from "../../errors/classification.ts";
+import { Compacted, HistoryChanged } from "../../errors/quorate-error.ts";
+import { RejectionBackoff } from "../../process/retry.ts";
+import type { ProgressWatchOptions, Watch, WatchEvent, WatchProgress } from "../../watch/watch-event.ts";
+import type { CacheLimits } from "./cache-options.ts";
+import { CachedEntries } from "./cached-entries.ts";
 
 /** Where a cache gets its watches. It implements the move to a rebuilt cluster. */
 export interface CacheSource {

@@ -1,11 +1,11 @@
-import { argument, call, options } from "../../arguments/call.js";
-import { optionsOf } from "../../arguments/option-reader.js";
-import { callOptions } from "../../arguments/parameters.js";
-import { durationOrInfinity, listener, optional, textValue, wholeNumber } from "../../arguments/readers.js";
-import { mutationOptions } from "../../kv/option-readers.js";
-import { fallback } from "../cache/arguments.js";
-import type { ConfigOptions, PublishOptions } from "./config-options.js";
-import { documentValues, jsonSchema } from "./schema-reader.js";
+import { argument, call, options } from "../../arguments/call.ts";
+import { optionsOf } from "../../arguments/option-reader.ts";
+import { callOptions } from "../../arguments/parameters.ts";
+import { durationOrInfinity, listener, optional, textValue, wholeNumber } from "../../arguments/readers.ts";
+import { mutationOptions } from "../../kv/option-readers.ts";
+import { fallback } from "../cache/arguments.ts";
+import type { ConfigOptions, PublishOptions } from "./config-options.ts";
+import { documentValues, jsonSchema } from "./schema-reader.ts";
 
 export const configOptions = optionsOf<ConfigOptions>({
   unservedTimeoutMs: durationOrInfinity,

@@ -1,5 +1,5 @@
-import type { MutationOptions } from "../../kv/options.js";
-import type { CacheOptions, FallbackOptions } from "../cache/cache-options.js";
+import type { MutationOptions } from "../../kv/options.ts";
+import type { CacheOptions, FallbackOptions } from "../cache/cache-options.ts";
 
 /** Options of `config`. */
 export type ConfigOptions = Pick<CacheOptions, "timeoutMs" | "unservedTimeoutMs" | "signal"> &

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { ConfigReader } from "./config-reader.js";
+import { ConfigReader } from "./config-reader.ts";
 
 /** A reader of an empty directory, as a node with this history ID has sent it. */
 function readerIn(history: string | undefined) {

@@ -3,14 +3,14 @@ import { valuesAfter } from "#common/recipes/config-publication";
 import { keptValues, readStoredState, type StoredState, type Values } from "#common/recipes/config-state";
 import { type ConfigEntry, ConfigPaths } from "#common/recipes/configurations";
 import type { ReaderSnapshot } from "#common/recipes/reader-snapshots";
-import { HistoryChanged, Internal, InvalidDocument } from "../../errors/quorate-error.js";
-import { onAbort } from "../../process/abort-listeners.js";
-import { immediately } from "../../process/immediate.js";
-import { notifyAll } from "../../process/notify-all.js";
-import { warn } from "../../process/warning.js";
-import type { Cache } from "../cache/cache.js";
-import { Freshness } from "../cache/freshness.js";
-import { type Accepted, type Documents, issuesShown, type Schemas, validated } from "./schemas.js";
+import { HistoryChanged, Internal, InvalidDocument } from "../../errors/quorate-error.ts";
+import { onAbort } from "../../process/abort-listeners.ts";
+import { immediately } from "../../process/immediate.ts";
+import { notifyAll } from "../../process/notify-all.ts";
+import { warn } from "../../process/warning.ts";
+import type { Cache } from "../cache/cache.ts";
+import { Freshness } from "../cache/freshness.ts";
+import { type Accepted, type Documents, issuesShown, type Schemas, validated } from "./schemas.ts";
 
 /** A valid state of a configuration: all of its documents as they were at one revision. */
 export interface ConfigState<Of extends Schemas> {

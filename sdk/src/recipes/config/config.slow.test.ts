@@ -1,18 +1,18 @@
-import { ErrorCode } from "@quorate/proto";
 import * as v from "valibot";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { configBounds } from "#common/recipes/configurations";
-import { eventually, eventuallyPasses } from "../../../../test/eventually.js";
-import { collectWarnings, expectWarnings } from "../../../../test/warnings.js";
-import { scriptedCluster } from "../../../test-support/scripted-cluster.js";
-import type { ScriptedNode } from "../../../test-support/scripted-node.js";
-import { steadyClock } from "../../../test-support/steady-clock.js";
-import { connect } from "../../client/connect.js";
-import type { Quorate } from "../../client/quorate.js";
-import { InvalidDocument, TooLarge } from "../../errors/quorate-error.js";
-import { CompareFailed } from "../../kv/compare-failed.js";
-import { Entry } from "../../kv/entry.js";
-import type { Schemas } from "./schemas.js";
+import { ErrorCode } from "#proto";
+import { eventually, eventuallyPasses } from "../../../../test/eventually.ts";
+import { collectWarnings, expectWarnings } from "../../../../test/warnings.ts";
+import { scriptedCluster } from "../../../test-support/scripted-cluster.ts";
+import type { ScriptedNode } from "../../../test-support/scripted-node.ts";
+import { steadyClock } from "../../../test-support/steady-clock.ts";
+import { connect } from "../../client/connect.ts";
+import type { Quorate } from "../../client/quorate.ts";
+import { InvalidDocument, TooLarge } from "../../errors/quorate-error.ts";
+import { CompareFailed } from "../../kv/compare-failed.ts";
+import { Entry } from "../../kv/entry.ts";
+import type { Schemas } from "./schemas.ts";
 
 steadyClock();
 

@@ -12,8 +12,8 @@ import type { StoredState } from "#common/recipes/config-state";
 import type { ConfigVersion } from "#common/recipes/config-versions";
 import { ConfigPaths } from "#common/recipes/configurations";
 import { snapshotText } from "#common/recipes/reader-snapshots";
-import type { ErrorBoundary } from "../../errors/error-boundary.js";
-import { inCall } from "../../errors/in-call.js";
+import type { ErrorBoundary } from "../../errors/error-boundary.ts";
+import { inCall } from "../../errors/in-call.ts";
 import {
   Compacted,
   type DocumentIssue,
@@ -23,25 +23,25 @@ import {
   InvalidDocument,
   TooLarge,
   Unavailable,
-} from "../../errors/quorate-error.js";
-import { compare } from "../../kv/compare.js";
-import { CompareFailed } from "../../kv/compare-failed.js";
-import { op } from "../../kv/op.js";
-import type { MutationOptions } from "../../kv/options.js";
-import type { TxnOutcome } from "../../kv/outcome.js";
-import type { TxnSpec } from "../../kv/txn.js";
-import type { CallOptions } from "../../process/call-options.js";
-import { Handle } from "../../process/handle.js";
-import { timeLeft } from "../../process/time-left.js";
-import { within } from "../../process/timeout.js";
-import { Cache } from "../cache/cache.js";
-import { fallbackOf, ignoreFallback } from "../cache/fallback.js";
-import type { CacheSource } from "../cache/subtree-feed.js";
-import { configCalls } from "./arguments.js";
-import type { ConfigOptions, PublishOptions } from "./config-options.js";
-import { ConfigReader, type ConfigState, type ReadState } from "./config-reader.js";
-import type { JsonSchema } from "./schemas.js";
-import { type Documents, issuesShown, type PublishedDocuments, type Schemas, validated } from "./schemas.js";
+} from "../../errors/quorate-error.ts";
+import { compare } from "../../kv/compare.ts";
+import { CompareFailed } from "../../kv/compare-failed.ts";
+import { op } from "../../kv/op.ts";
+import type { MutationOptions } from "../../kv/options.ts";
+import type { TxnOutcome } from "../../kv/outcome.ts";
+import type { TxnSpec } from "../../kv/txn.ts";
+import type { CallOptions } from "../../process/call-options.ts";
+import { Handle } from "../../process/handle.ts";
+import { timeLeft } from "../../process/time-left.ts";
+import { within } from "../../process/timeout.ts";
+import { Cache } from "../cache/cache.ts";
+import { fallbackOf, ignoreFallback } from "../cache/fallback.ts";
+import type { CacheSource } from "../cache/subtree-feed.ts";
+import { configCalls } from "./arguments.ts";
+import type { ConfigOptions, PublishOptions } from "./config-options.ts";
+import { ConfigReader, type ConfigState, type ReadState } from "./config-reader.ts";
+import type { JsonSchema } from "./schemas.ts";
+import { type Documents, issuesShown, type PublishedDocuments, type Schemas, validated } from "./schemas.ts";
 
 /** The parts of a client that a configuration uses. */
 interface ConfigClient {

@@ -1,8 +1,8 @@
 import type { StandardSchemaV1 } from "@standard-schema/spec";
 import { configBounds, documentNamePattern } from "#common/recipes/configurations";
-import { BadArgument, unexpected } from "../../arguments/bad-argument.js";
-import { optional, readAt } from "../../arguments/readers.js";
-import type { JsonSchema } from "./schemas.js";
+import { BadArgument, unexpected } from "../../arguments/bad-argument.ts";
+import { optional, readAt } from "../../arguments/readers.ts";
+import type { JsonSchema } from "./schemas.ts";
 
 /** Returns a copy of the caller's object. */
 function namedValues(value: unknown): Readonly<Record<string, unknown>> {

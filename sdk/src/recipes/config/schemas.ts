@@ -1,6 +1,6 @@
 import type { StandardSchemaV1 } from "@standard-schema/spec";
 import { formatIssue } from "#common/recipes/config-schema";
-import type { DocumentIssue } from "../../errors/quorate-error.js";
+import type { DocumentIssue } from "../../errors/quorate-error.ts";
 
 /** The schema of each document of a configuration, by name: from zod, valibot, arktype and others. */
 export type Schemas = Readonly<Record<string, StandardSchemaV1>>;

@@ -1,6 +1,6 @@
-import { argument, call, options } from "../../arguments/call.js";
-import { fieldsOf, optionsOf } from "../../arguments/option-reader.js";
-import { callOptions } from "../../arguments/parameters.js";
+import { argument, call, options } from "../../arguments/call.ts";
+import { fieldsOf, optionsOf } from "../../arguments/option-reader.ts";
+import { callOptions } from "../../arguments/parameters.ts";
 import {
   callable,
   duration,
@@ -13,13 +13,13 @@ import {
   pathSegment,
   text,
   textsByName,
-} from "../../arguments/readers.js";
-import { bounds } from "../../bounds.js";
-import { mutationOptions } from "../../kv/option-readers.js";
-import { cacheOptions, fallback } from "../cache/arguments.js";
-import type { ServiceInstance } from "./instance.js";
-import type { DiscoverOptions, InstanceUpdate, LeaveOptions, RegisterOptions } from "./options.js";
-import type { PickOptions } from "./pick.js";
+} from "../../arguments/readers.ts";
+import { bounds } from "../../bounds.ts";
+import { mutationOptions } from "../../kv/option-readers.ts";
+import { cacheOptions, fallback } from "../cache/arguments.ts";
+import type { ServiceInstance } from "./instance.ts";
+import type { DiscoverOptions, InstanceUpdate, LeaveOptions, RegisterOptions } from "./options.ts";
+import type { PickOptions } from "./pick.ts";
 
 const instanceUpdate = optionsOf<InstanceUpdate>({
   metadata: textsByName(bounds.instanceMetadataMax),

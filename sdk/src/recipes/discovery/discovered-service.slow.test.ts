@@ -1,8 +1,8 @@
 import { describe, expect, it, vi } from "vitest";
-import { scriptedCluster } from "../../../test-support/scripted-cluster.js";
-import { steadyClock } from "../../../test-support/steady-clock.js";
-import { Entry } from "../../kv/entry.js";
-import type { DiscoveredService } from "./discovered-service.js";
+import { scriptedCluster } from "../../../test-support/scripted-cluster.ts";
+import { steadyClock } from "../../../test-support/steady-clock.ts";
+import { Entry } from "../../kv/entry.ts";
+import type { DiscoveredService } from "./discovered-service.ts";
 
 steadyClock();
 

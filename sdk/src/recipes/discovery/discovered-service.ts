@@ -1,21 +1,21 @@
 import { type ReaderSnapshot, snapshotText } from "#common/recipes/reader-snapshots";
 import { parseInstance } from "#common/recipes/service-instances";
-import { InvalidArgument } from "../../errors/quorate-error.js";
-import { Handle } from "../../process/handle.js";
-import { notifyAll } from "../../process/notify-all.js";
-import { pauseUnlessAborted } from "../../process/retry.js";
-import { Cache } from "../cache/cache.js";
-import type { CacheChange } from "../cache/cache-update.js";
-import { fallbackOf } from "../cache/fallback.js";
-import { Freshness } from "../cache/freshness.js";
-import type { CacheSource } from "../cache/subtree-feed.js";
-import { discoveredServiceCalls } from "./arguments.js";
-import { Ejections } from "./ejections.js";
-import { idOf, instanceFrom, type ServiceInstance } from "./instance.js";
-import { LostInstances } from "./lost-instances.js";
-import type { DiscoverOptions } from "./options.js";
-import { Picker, type PickOptions } from "./pick.js";
-import { SortedInstances } from "./sorted-instances.js";
+import { InvalidArgument } from "../../errors/quorate-error.ts";
+import { Handle } from "../../process/handle.ts";
+import { notifyAll } from "../../process/notify-all.ts";
+import { pauseUnlessAborted } from "../../process/retry.ts";
+import { Cache } from "../cache/cache.ts";
+import type { CacheChange } from "../cache/cache-update.ts";
+import { fallbackOf } from "../cache/fallback.ts";
+import { Freshness } from "../cache/freshness.ts";
+import type { CacheSource } from "../cache/subtree-feed.ts";
+import { discoveredServiceCalls } from "./arguments.ts";
+import { Ejections } from "./ejections.ts";
+import { idOf, instanceFrom, type ServiceInstance } from "./instance.ts";
+import { LostInstances } from "./lost-instances.ts";
+import type { DiscoverOptions } from "./options.ts";
+import { Picker, type PickOptions } from "./pick.ts";
+import { SortedInstances } from "./sorted-instances.ts";
 
 /**
  * How long the other instances have to register in a new history after the first: a session's default TTL.

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { Ejections } from "./ejections.js";
-import type { ServiceInstance } from "./instance.js";
+import { Ejections } from "./ejections.ts";
+import type { ServiceInstance } from "./instance.ts";
 
 const instances = ["a", "b", "c"].map(
   (id): ServiceInstance => ({ id, address: `${id}:80`, metadata: {}, weight: 1, load: 0, status: "up" }),

@@ -1,5 +1,5 @@
-import { type BackoffOptions, backoffMs } from "../../process/backoff.js";
-import type { ServiceInstance } from "./instance.js";
+import { type BackoffOptions, backoffMs } from "../../process/backoff.ts";
+import type { ServiceInstance } from "./instance.ts";
 
 /**
  * How long a failed instance is excluded from selection, in milliseconds. The time starts at about a second

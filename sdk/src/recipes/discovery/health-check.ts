@@ -1,5 +1,5 @@
-import { duration } from "../../errors/duration.js";
-import { Deadline } from "../../process/deadline.js";
+import { duration } from "../../errors/duration.ts";
+import { Deadline } from "../../process/deadline.ts";
 
 /**
  * Checks the health of a service instance. If it returns false or fails, the instance is not picked; any

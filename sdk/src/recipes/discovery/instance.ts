@@ -1,5 +1,5 @@
 import { type InstanceDetails, parseInstance } from "#common/recipes/service-instances";
-import type { Entry } from "../../kv/entry.js";
+import type { Entry } from "../../kv/entry.ts";
 
 export { type InstanceDetails, type InstanceStatus, instanceValue } from "#common/recipes/service-instances";
 

@@ -1,4 +1,4 @@
-import type { ServiceInstance } from "./instance.js";
+import type { ServiceInstance } from "./instance.ts";
 
 /** The maximum number of instances to remember: more than a service has, unless they keep crashing. */
 const LOST_MAX = 10_000;

@@ -1,6 +1,6 @@
-import type { MutationOptions } from "../../kv/options.js";
-import type { CacheOptions, FallbackOptions } from "../cache/cache-options.js";
-import type { Check } from "./health-check.js";
+import type { MutationOptions } from "../../kv/options.ts";
+import type { CacheOptions, FallbackOptions } from "../cache/cache-options.ts";
+import type { Check } from "./health-check.ts";
 
 /** The details that an instance can change while it is registered. */
 export interface InstanceUpdate {

@@ -1,5 +1,5 @@
-import { isFinal, isTemporary } from "../../errors/classification.js";
-import { duration } from "../../errors/duration.js";
+import { isFinal, isTemporary } from "../../errors/classification.ts";
+import { duration } from "../../errors/duration.ts";
 import {
   Closed,
   DeadlineExceeded,
@@ -9,19 +9,19 @@ import {
   OutcomeUnknown,
   type QuorateError,
   TooLarge,
-} from "../../errors/quorate-error.js";
-import { compare } from "../../kv/compare.js";
-import { CompareFailed } from "../../kv/compare-failed.js";
-import type { Entry } from "../../kv/entry.js";
-import { op } from "../../kv/op.js";
-import type { MutationOptions } from "../../kv/options.js";
-import { onAbort, onceAborted } from "../../process/abort-listeners.js";
-import { RejectionWarning } from "../../process/rejection-warning.js";
-import { pause, RETRY_PAUSE_MS, RejectionBackoff } from "../../process/retry.js";
-import { warn } from "../../process/warning.js";
-import { deleteFromSession } from "../ownership/departure.js";
-import { nextSession } from "../ownership/next-session.js";
-import type { SessionClient, SessionSource } from "../ownership/queue-client.js";
+} from "../../errors/quorate-error.ts";
+import { compare } from "../../kv/compare.ts";
+import { CompareFailed } from "../../kv/compare-failed.ts";
+import type { Entry } from "../../kv/entry.ts";
+import { op } from "../../kv/op.ts";
+import type { MutationOptions } from "../../kv/options.ts";
+import { onAbort, onceAborted } from "../../process/abort-listeners.ts";
+import { RejectionWarning } from "../../process/rejection-warning.ts";
+import { pause, RETRY_PAUSE_MS, RejectionBackoff } from "../../process/retry.ts";
+import { warn } from "../../process/warning.ts";
+import { deleteFromSession } from "../ownership/departure.ts";
+import { nextSession } from "../ownership/next-session.ts";
+import type { SessionClient, SessionSource } from "../ownership/queue-client.ts";
 
 /** A caller that waits until a value, or a later one, is written. */
 interface Waiter {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import type { ServiceInstance } from "./instance.js";
-import { Picker, type PickOptions } from "./pick.js";
+import type { ServiceInstance } from "./instance.ts";
+import { Picker, type PickOptions } from "./pick.ts";
 
 function instance(id: string, fields: Partial<ServiceInstance> = {}): ServiceInstance {
   return { id, address: `${id}:80`, metadata: {}, weight: 1, load: 0, status: "up", ...fields };

@@ -1,4 +1,4 @@
-import type { ServiceInstance } from "./instance.js";
+import type { ServiceInstance } from "./instance.ts";
 
 /** How to choose among the instances that are up. */
 export interface PickOptions {

@@ -1,13 +1,13 @@
-import { ErrorCode, type Operation } from "@quorate/proto";
 import { describe, expect, it } from "vitest";
-import { eventually } from "../../../../test/eventually.js";
-import { expectWarnings } from "../../../../test/warnings.js";
-import { scriptedCluster } from "../../../test-support/scripted-cluster.js";
-import type { ScriptedNode } from "../../../test-support/scripted-node.js";
-import { steadyClock } from "../../../test-support/steady-clock.js";
-import type { Quorate } from "../../client/quorate.js";
-import type { InstanceDetails } from "./instance.js";
-import type { Registration } from "./registration.js";
+import { ErrorCode, type Operation } from "#proto";
+import { eventually } from "../../../../test/eventually.ts";
+import { expectWarnings } from "../../../../test/warnings.ts";
+import { scriptedCluster } from "../../../test-support/scripted-cluster.ts";
+import type { ScriptedNode } from "../../../test-support/scripted-node.ts";
+import { steadyClock } from "../../../test-support/steady-clock.ts";
+import type { Quorate } from "../../client/quorate.ts";
+import type { InstanceDetails } from "./instance.ts";
+import type { Registration } from "./registration.ts";
 
 steadyClock();
 

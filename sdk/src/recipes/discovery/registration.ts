@@ -1,17 +1,17 @@
 import { parseObject } from "#common/json";
-import { inCall } from "../../errors/in-call.js";
-import type { MutationOptions } from "../../kv/options.js";
-import { onAbort, onceAborted } from "../../process/abort-listeners.js";
-import type { CallOptions } from "../../process/call-options.js";
-import { Handle } from "../../process/handle.js";
-import { InterruptiblePause } from "../../process/interruptible-pause.js";
-import { throwIfAborted, within } from "../../process/timeout.js";
-import type { SessionSource } from "../ownership/queue-client.js";
-import { registrationCalls } from "./arguments.js";
-import { type Health, HealthCheck } from "./health-check.js";
-import { type InstanceDetails, type InstanceStatus, instanceValue } from "./instance.js";
-import type { InstanceUpdate, LeaveOptions, RegisterOptions } from "./options.js";
-import { PersistentKey } from "./persistent-key.js";
+import { inCall } from "../../errors/in-call.ts";
+import type { MutationOptions } from "../../kv/options.ts";
+import { onAbort, onceAborted } from "../../process/abort-listeners.ts";
+import type { CallOptions } from "../../process/call-options.ts";
+import { Handle } from "../../process/handle.ts";
+import { InterruptiblePause } from "../../process/interruptible-pause.ts";
+import { throwIfAborted, within } from "../../process/timeout.ts";
+import type { SessionSource } from "../ownership/queue-client.ts";
+import { registrationCalls } from "./arguments.ts";
+import { type Health, HealthCheck } from "./health-check.ts";
+import { type InstanceDetails, type InstanceStatus, instanceValue } from "./instance.ts";
+import type { InstanceUpdate, LeaveOptions, RegisterOptions } from "./options.ts";
+import { PersistentKey } from "./persistent-key.ts";
 
 /**
  * A registered instance of a service. If its session expires or its key is deleted, it is registered again

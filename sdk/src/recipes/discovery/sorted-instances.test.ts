@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { SortedInstances } from "./sorted-instances.js";
+import { SortedInstances } from "./sorted-instances.ts";
 
 it("agrees with a sorted map after every change, and leaves earlier snapshots alone", () => {
   const [sorted, model] = [new SortedInstances(), new Map()];

@@ -1,4 +1,4 @@
-import type { ServiceInstance } from "./instance.js";
+import type { ServiceInstance } from "./instance.ts";
 
 /** Instances in the order of their IDs. A change finds its place by binary search, so nothing is sorted. */
 export class SortedInstances {

@@ -1,8 +1,8 @@
-import { argument, call, options } from "../../arguments/call.js";
-import { optionsOf } from "../../arguments/option-reader.js";
-import { callOptions } from "../../arguments/parameters.js";
-import { abortSignal, durationOrInfinity, textValue } from "../../arguments/readers.js";
-import type { ObserveOptions } from "./observe.js";
+import { argument, call, options } from "../../arguments/call.ts";
+import { optionsOf } from "../../arguments/option-reader.ts";
+import { callOptions } from "../../arguments/parameters.ts";
+import { abortSignal, durationOrInfinity, textValue } from "../../arguments/readers.ts";
+import type { ObserveOptions } from "./observe.ts";
 
 export const observeOptions = optionsOf<ObserveOptions>({
   signal: abortSignal,

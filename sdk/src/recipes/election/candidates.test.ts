@@ -1,9 +1,9 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { Entry } from "../../kv/entry.js";
-import type { ListOptions } from "../../kv/options.js";
-import type { ListedNode, Listing } from "../../kv/outcome.js";
-import { readCandidates } from "./candidates.js";
+import { Entry } from "../../kv/entry.ts";
+import type { ListOptions } from "../../kv/options.ts";
+import type { ListedNode, Listing } from "../../kv/outcome.ts";
+import { readCandidates } from "./candidates.ts";
 
 const key = "/l";
 

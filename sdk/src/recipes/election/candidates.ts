@@ -1,8 +1,8 @@
 import { etcdEnd, etcdStart, isInQueue, isSequentialEntry, queueStart } from "#common/recipes/lock-queues";
-import { bounds } from "../../bounds.js";
-import type { Entry } from "../../kv/entry.js";
-import type { CallOptions } from "../../process/call-options.js";
-import type { QueueClient } from "../ownership/queue-client.js";
+import { bounds } from "../../bounds.ts";
+import type { Entry } from "../../kv/entry.ts";
+import type { CallOptions } from "../../process/call-options.ts";
+import type { QueueClient } from "../ownership/queue-client.ts";
 
 /** Whether an entry is in the queue of `key`. A sequential key that never had a lease is ordinary data. */
 export function isCandidate(key: string, entry: Entry | undefined): entry is Entry {

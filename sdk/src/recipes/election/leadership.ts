@@ -1,10 +1,10 @@
-import { inCall } from "../../errors/in-call.js";
-import type { CallOptions } from "../../process/call-options.js";
-import { Contender } from "../ownership/contender.js";
-import { Held } from "../ownership/held.js";
-import type { AcquireOptions, WaitListener } from "../ownership/options.js";
-import type { QueueClient } from "../ownership/queue-client.js";
-import { leadershipCalls } from "./arguments.js";
+import { inCall } from "../../errors/in-call.ts";
+import type { CallOptions } from "../../process/call-options.ts";
+import { Contender } from "../ownership/contender.ts";
+import { Held } from "../ownership/held.ts";
+import type { AcquireOptions, WaitListener } from "../ownership/options.ts";
+import type { QueueClient } from "../ownership/queue-client.ts";
+import { leadershipCalls } from "./arguments.ts";
 
 /** Options of `campaign`. */
 export interface CampaignOptions extends AcquireOptions, WaitListener {}

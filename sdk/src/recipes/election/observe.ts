@@ -1,10 +1,10 @@
-import { Compacted } from "../../errors/quorate-error.js";
-import type { Entry } from "../../kv/entry.js";
-import type { CallOptions } from "../../process/call-options.js";
-import { interruptible } from "../../process/interruptible-generator.js";
-import { untilServed } from "../../process/retry.js";
-import type { QueueClient } from "../ownership/queue-client.js";
-import { isCandidate, readCandidates } from "./candidates.js";
+import { Compacted } from "../../errors/quorate-error.ts";
+import type { Entry } from "../../kv/entry.ts";
+import type { CallOptions } from "../../process/call-options.ts";
+import { interruptible } from "../../process/interruptible-generator.ts";
+import { untilServed } from "../../process/retry.ts";
+import type { QueueClient } from "../ownership/queue-client.ts";
+import { isCandidate, readCandidates } from "./candidates.ts";
 
 /** The client methods used to observe an election. They keep working when the session is replaced. */
 type QueueReader = Pick<QueueClient, "list" | "watch">;

@@ -1,8 +1,8 @@
-import { RejectionWarning } from "../../process/rejection-warning.js";
-import type { AcquireOptions, RunOptions } from "../ownership/options.js";
-import type { SessionClient, SessionSource } from "../ownership/queue-client.js";
-import { type OwnedWork, runWhileOwned } from "../ownership/run-while-owned.js";
-import { Leadership } from "./leadership.js";
+import { RejectionWarning } from "../../process/rejection-warning.ts";
+import type { AcquireOptions, RunOptions } from "../ownership/options.ts";
+import type { SessionClient, SessionSource } from "../ownership/queue-client.ts";
+import { type OwnedWork, runWhileOwned } from "../ownership/run-while-owned.ts";
+import { Leadership } from "./leadership.ts";
 
 /** Runs `work` whenever the candidate `name` leads; see `Quorate.runWhileLeading`. */
 export function runWhileLeading<Result>(

@@ -1,9 +1,9 @@
-import { BadArgument } from "../../arguments/bad-argument.js";
-import { fieldsOf } from "../../arguments/option-reader.js";
-import { queueKey } from "../../arguments/parameters.js";
-import { listOf, optional, positiveNumber, type Reader } from "../../arguments/readers.js";
-import { bounds } from "../../bounds.js";
-import type { DetachedLock, DetachedLockId } from "./detached-lock.js";
+import { BadArgument } from "../../arguments/bad-argument.ts";
+import { fieldsOf } from "../../arguments/option-reader.ts";
+import { queueKey } from "../../arguments/parameters.ts";
+import { listOf, optional, positiveNumber, type Reader } from "../../arguments/readers.ts";
+import { bounds } from "../../bounds.ts";
+import type { DetachedLock, DetachedLockId } from "./detached-lock.ts";
 
 /** Validates a list of distinct lock keys. Acquiring the same key twice would deadlock. */
 export const distinctKeys: Reader<string[]> = (given) => {

@@ -1,9 +1,9 @@
-import { ErrorCode } from "@quorate/proto";
 import { expect, it } from "vitest";
-import { eventually } from "../../../../test/eventually.js";
-import { scriptedCluster } from "../../../test-support/scripted-cluster.js";
-import { steadyClock } from "../../../test-support/steady-clock.js";
-import type { DetachedLock } from "./detached-lock.js";
+import { ErrorCode } from "#proto";
+import { eventually } from "../../../../test/eventually.ts";
+import { scriptedCluster } from "../../../test-support/scripted-cluster.ts";
+import { steadyClock } from "../../../test-support/steady-clock.ts";
+import type { DetachedLock } from "./detached-lock.ts";
 
 steadyClock();
 const { startNode, open } = scriptedCluster();

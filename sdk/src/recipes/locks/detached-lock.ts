@@ -1,19 +1,19 @@
 import { randomInt } from "node:crypto";
 import { revokeIfEmpty } from "#common/recipes/lock-holders";
 import { unless } from "#common/recipes/unless";
-import { isFinal } from "../../errors/classification.js";
-import { Fenced, InvalidArgument, LeaseNotFound, OutcomeUnknown } from "../../errors/quorate-error.js";
-import type { Entry } from "../../kv/entry.js";
-import type { DeleteOptions, GetOptions, Ownership, PutOptions } from "../../kv/options.js";
-import type { DeleteOutcome, PutOutcome } from "../../kv/outcome.js";
-import { sequentialPath } from "../../kv/sequential-path.js";
-import type { Leases } from "../../lease/leases.js";
-import type { CallOptions } from "../../process/call-options.js";
-import { RestartPause } from "../../process/retry.js";
-import { timeLeft } from "../../process/time-left.js";
-import { Held } from "../ownership/held.js";
-import type { DetachedLockOptions } from "../ownership/options.js";
-import type { Lock } from "./lock.js";
+import { isFinal } from "../../errors/classification.ts";
+import { Fenced, InvalidArgument, LeaseNotFound, OutcomeUnknown } from "../../errors/quorate-error.ts";
+import type { Entry } from "../../kv/entry.ts";
+import type { DeleteOptions, GetOptions, Ownership, PutOptions } from "../../kv/options.ts";
+import type { DeleteOutcome, PutOutcome } from "../../kv/outcome.ts";
+import { sequentialPath } from "../../kv/sequential-path.ts";
+import type { Leases } from "../../lease/leases.ts";
+import type { CallOptions } from "../../process/call-options.ts";
+import { RestartPause } from "../../process/retry.ts";
+import { timeLeft } from "../../process/time-left.ts";
+import { Held } from "../ownership/held.ts";
+import type { DetachedLockOptions } from "../ownership/options.ts";
+import type { Lock } from "./lock.ts";
 
 /**
  * A mutex that belongs to no process. It is plain data: store it or send it as JSON. Any client of the same

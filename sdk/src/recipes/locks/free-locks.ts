@@ -1,8 +1,8 @@
-import { compare } from "../../kv/compare.js";
-import { op } from "../../kv/op.js";
-import { sequentialPath } from "../../kv/sequential-path.js";
-import { Contender } from "../ownership/contender.js";
-import type { QueueClient } from "../ownership/queue-client.js";
+import { compare } from "../../kv/compare.ts";
+import { op } from "../../kv/op.ts";
+import { sequentialPath } from "../../kv/sequential-path.ts";
+import { Contender } from "../ownership/contender.ts";
+import type { QueueClient } from "../ownership/queue-client.ts";
 
 /**
  * Acquires the second of the sorted keys and those after it, if there is no key at or below any of the locks.

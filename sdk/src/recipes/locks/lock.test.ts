@@ -1,15 +1,15 @@
 import { inspect } from "node:util";
-import { ErrorCode } from "@quorate/proto";
 import { describe, expect, it, vi } from "vitest";
-import { eventually, sleep } from "../../../../test/eventually.js";
-import { expectWarnings } from "../../../../test/warnings.js";
-import { scriptedCluster } from "../../../test-support/scripted-cluster.js";
-import type { ScriptedNode } from "../../../test-support/scripted-node.js";
-import { steadyClock } from "../../../test-support/steady-clock.js";
-import { bounds } from "../../bounds.js";
-import { OwnershipLost } from "../../errors/quorate-error.js";
-import { op } from "../../kv/op.js";
-import type { Lock } from "./lock.js";
+import { ErrorCode } from "#proto";
+import { eventually, sleep } from "../../../../test/eventually.ts";
+import { expectWarnings } from "../../../../test/warnings.ts";
+import { scriptedCluster } from "../../../test-support/scripted-cluster.ts";
+import type { ScriptedNode } from "../../../test-support/scripted-node.ts";
+import { steadyClock } from "../../../test-support/steady-clock.ts";
+import { bounds } from "../../bounds.ts";
+import { OwnershipLost } from "../../errors/quorate-error.ts";
+import { op } from "../../kv/op.ts";
+import type { Lock } from "./lock.ts";
 
 steadyClock();
 

@@ -1,8 +1,8 @@
-import { Contender, type Contention } from "../ownership/contender.js";
-import { Held } from "../ownership/held.js";
-import type { LockOptions } from "../ownership/options.js";
-import { unlessTaken } from "../ownership/queue.js";
-import type { QueueClient } from "../ownership/queue-client.js";
+import { Contender, type Contention } from "../ownership/contender.ts";
+import { Held } from "../ownership/held.ts";
+import type { LockOptions } from "../ownership/options.ts";
+import { unlessTaken } from "../ownership/queue.ts";
+import type { QueueClient } from "../ownership/queue-client.ts";
 
 /**
  * A held mutex, read lock or write lock. Locks are granted in FIFO order. A client cannot guarantee mutual

@@ -1,13 +1,13 @@
-import { ErrorCode } from "@quorate/proto";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { eventually } from "../../../../test/eventually.js";
-import { scriptedCluster } from "../../../test-support/scripted-cluster.js";
-import type { ScriptedNode } from "../../../test-support/scripted-node.js";
-import { steadyClock } from "../../../test-support/steady-clock.js";
-import { connect } from "../../client/connect.js";
-import type { Quorate } from "../../client/quorate.js";
-import { compare } from "../../kv/compare.js";
-import { op } from "../../kv/op.js";
+import { ErrorCode } from "#proto";
+import { eventually } from "../../../../test/eventually.ts";
+import { scriptedCluster } from "../../../test-support/scripted-cluster.ts";
+import type { ScriptedNode } from "../../../test-support/scripted-node.ts";
+import { steadyClock } from "../../../test-support/steady-clock.ts";
+import { connect } from "../../client/connect.ts";
+import type { Quorate } from "../../client/quorate.ts";
+import { compare } from "../../kv/compare.ts";
+import { op } from "../../kv/op.ts";
 
 steadyClock();
 

@@ -1,14 +1,14 @@
-import type { JointOwnership, Ownership } from "../../kv/options.js";
-import { onceAborted } from "../../process/abort-listeners.js";
-import { Handle } from "../../process/handle.js";
-import { lazyAbortController } from "../../process/lazy-abort-controller.js";
-import type { LockOptions } from "../ownership/options.js";
-import type { QueueClient } from "../ownership/queue-client.js";
-import { noteRelease } from "../ownership/run.js";
-import { WaitAccount } from "../ownership/wait-account.js";
-import { atMostOnce, whileWaiting } from "../ownership/waiting.js";
-import { Lock } from "./lock.js";
-import { acquireInOrder } from "./ordered-acquisition.js";
+import type { JointOwnership, Ownership } from "../../kv/options.ts";
+import { onceAborted } from "../../process/abort-listeners.ts";
+import { Handle } from "../../process/handle.ts";
+import { lazyAbortController } from "../../process/lazy-abort-controller.ts";
+import type { LockOptions } from "../ownership/options.ts";
+import type { QueueClient } from "../ownership/queue-client.ts";
+import { noteRelease } from "../ownership/run.ts";
+import { WaitAccount } from "../ownership/wait-account.ts";
+import { atMostOnce, whileWaiting } from "../ownership/waiting.ts";
+import { Lock } from "./lock.ts";
+import { acquireInOrder } from "./ordered-acquisition.ts";
 
 /**
  * Several mutexes held together. Pass it as `fence`, so that a write is applied only while all are held.

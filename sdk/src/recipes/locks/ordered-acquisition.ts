@@ -1,9 +1,9 @@
-import { abortWith, onceAborted } from "../../process/abort-listeners.js";
-import { unlessAborted } from "../../process/timeout.js";
-import { Contender } from "../ownership/contender.js";
-import type { QueueClient } from "../ownership/queue-client.js";
-import type { WaitAccount } from "../ownership/wait-account.js";
-import { acquireLaterIfFree } from "./free-locks.js";
+import { abortWith, onceAborted } from "../../process/abort-listeners.ts";
+import { unlessAborted } from "../../process/timeout.ts";
+import { Contender } from "../ownership/contender.ts";
+import type { QueueClient } from "../ownership/queue-client.ts";
+import type { WaitAccount } from "../ownership/wait-account.ts";
+import { acquireLaterIfFree } from "./free-locks.ts";
 
 // Acquires several mutexes by waiting for each in key order. The later keys are also requested together with
 // the first, and again after each wait, on the condition that they are free. So free keys cost one round trip

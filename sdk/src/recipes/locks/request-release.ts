@@ -1,12 +1,12 @@
 import { readContenders } from "#common/recipes/lock-contenders";
 import { detachedRemainingMs } from "#common/recipes/lock-holders";
 import { releaseRequestPath } from "#common/recipes/lock-queues";
-import { compare } from "../../kv/compare.js";
-import type { Entry } from "../../kv/entry.js";
-import { op } from "../../kv/op.js";
-import type { Leases } from "../../lease/leases.js";
-import type { ReleaseRequestOptions } from "../ownership/options.js";
-import type { QueueClient } from "../ownership/queue-client.js";
+import { compare } from "../../kv/compare.ts";
+import type { Entry } from "../../kv/entry.ts";
+import { op } from "../../kv/op.ts";
+import type { Leases } from "../../lease/leases.ts";
+import type { ReleaseRequestOptions } from "../ownership/options.ts";
+import type { QueueClient } from "../ownership/queue-client.ts";
 
 type ReleaseRequestClient = Pick<QueueClient, "list" | "txn"> & Pick<Leases, "leaseStatus">;
 

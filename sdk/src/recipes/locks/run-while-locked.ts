@@ -1,8 +1,8 @@
-import { RejectionWarning } from "../../process/rejection-warning.js";
-import type { AcquireOptions, RunLockedOptions } from "../ownership/options.js";
-import type { SessionClient, SessionSource } from "../ownership/queue-client.js";
-import { type OwnedWork, runWhileOwned } from "../ownership/run-while-owned.js";
-import { Lock } from "./lock.js";
+import { RejectionWarning } from "../../process/rejection-warning.ts";
+import type { AcquireOptions, RunLockedOptions } from "../ownership/options.ts";
+import type { SessionClient, SessionSource } from "../ownership/queue-client.ts";
+import { type OwnedWork, runWhileOwned } from "../ownership/run-while-owned.ts";
+import { Lock } from "./lock.ts";
 
 /** Runs `work` whenever the client holds the lock; see `Quorate.runWhileLocked`. */
 export function runWhileLocked<Result>(

@@ -1,7 +1,7 @@
-import { Contender } from "../ownership/contender.js";
-import { Held } from "../ownership/held.js";
-import type { LockOptions } from "../ownership/options.js";
-import type { QueueClient } from "../ownership/queue-client.js";
+import { Contender } from "../ownership/contender.ts";
+import { Held } from "../ownership/held.ts";
+import type { LockOptions } from "../ownership/options.ts";
+import type { QueueClient } from "../ownership/queue-client.ts";
 
 /**
  * A semaphore permit that this client holds. Pass it as `fence` with every write that only a holder may make.

@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { eventually } from "../../../../test/eventually.js";
-import { scriptedCluster } from "../../../test-support/scripted-cluster.js";
-import type { ScriptedNode } from "../../../test-support/scripted-node.js";
-import { steadyClock } from "../../../test-support/steady-clock.js";
-import { connect } from "../../client/connect.js";
-import type { Quorate } from "../../client/quorate.js";
+import { eventually } from "../../../../test/eventually.ts";
+import { scriptedCluster } from "../../../test-support/scripted-cluster.ts";
+import type { ScriptedNode } from "../../../test-support/scripted-node.ts";
+import { steadyClock } from "../../../test-support/steady-clock.ts";
+import { connect } from "../../client/connect.ts";
+import type { Quorate } from "../../client/quorate.ts";
 
 steadyClock();
 

@@ -1,10 +1,10 @@
 import { describe, expect, it, vi } from "vitest";
-import { eventually } from "../../../../test/eventually.js";
-import { expectWarnings } from "../../../../test/warnings.js";
-import { scriptedCluster } from "../../../test-support/scripted-cluster.js";
-import { steadyClock } from "../../../test-support/steady-clock.js";
-import { OutcomeUnknown, OwnershipLost } from "../../errors/quorate-error.js";
-import { untilAborted } from "../../process/abort-listeners.js";
+import { eventually } from "../../../../test/eventually.ts";
+import { expectWarnings } from "../../../../test/warnings.ts";
+import { scriptedCluster } from "../../../test-support/scripted-cluster.ts";
+import { steadyClock } from "../../../test-support/steady-clock.ts";
+import { OutcomeUnknown, OwnershipLost } from "../../errors/quorate-error.ts";
+import { untilAborted } from "../../process/abort-listeners.ts";
 
 steadyClock();
 const { startNode, open } = scriptedCluster();

@@ -1,16 +1,16 @@
-import { bounds } from "../../bounds.js";
-import { withUnknownOutcome } from "../../errors/error-class.js";
-import { OutcomeUnknown } from "../../errors/quorate-error.js";
-import { keysOf } from "../../kv/joint-fence.js";
-import { throwIfAborted } from "../../process/timeout.js";
-import { isCancellation } from "../ownership/cancellation.js";
-import type { Contender } from "../ownership/contender.js";
-import { Held } from "../ownership/held.js";
-import type { WithLockOptions } from "../ownership/options.js";
-import type { OwnedWork } from "../ownership/run-while-owned.js";
-import type { RunningWork } from "../ownership/running-work.js";
-import type { Lock } from "./lock.js";
-import { MultiLock } from "./multi-lock.js";
+import { bounds } from "../../bounds.ts";
+import { withUnknownOutcome } from "../../errors/error-class.ts";
+import { OutcomeUnknown } from "../../errors/quorate-error.ts";
+import { keysOf } from "../../kv/joint-fence.ts";
+import { throwIfAborted } from "../../process/timeout.ts";
+import { isCancellation } from "../ownership/cancellation.ts";
+import type { Contender } from "../ownership/contender.ts";
+import { Held } from "../ownership/held.ts";
+import type { WithLockOptions } from "../ownership/options.ts";
+import type { OwnedWork } from "../ownership/run-while-owned.ts";
+import type { RunningWork } from "../ownership/running-work.ts";
+import type { Lock } from "./lock.ts";
+import { MultiLock } from "./multi-lock.ts";
 
 type OneKey<Result> = [key: string, work: OwnedWork<Lock, Result>, options?: WithLockOptions | undefined];
 type SeveralKeys<Result> = [

@@ -1,5 +1,5 @@
-import { optionsOf } from "../../arguments/option-reader.js";
-import { callOptions } from "../../arguments/parameters.js";
+import { optionsOf } from "../../arguments/option-reader.ts";
+import { callOptions } from "../../arguments/parameters.ts";
 import {
   abortSignal,
   bytesOrText,
@@ -7,8 +7,8 @@ import {
   listener,
   type Reader,
   textValue,
-} from "../../arguments/readers.js";
-import { mutationOptions } from "../../kv/option-readers.js";
+} from "../../arguments/readers.ts";
+import { mutationOptions } from "../../kv/option-readers.ts";
 import type {
   AcquireOptions,
   DetachedLockOptions,
@@ -17,7 +17,7 @@ import type {
   RunLockedOptions,
   RunOptions,
   WaitListener,
-} from "./options.js";
+} from "./options.ts";
 
 export const acquireOptions = optionsOf<AcquireOptions>(callOptions.readers);
 const onWait: Reader<() => void> = (value) => {

@@ -1,6 +1,6 @@
-import { propertyOf } from "../../errors/property.js";
-import { QuorateError } from "../../errors/quorate-error.js";
-import { errorsIn } from "../../errors/suppressed.js";
+import { propertyOf } from "../../errors/property.ts";
+import { QuorateError } from "../../errors/quorate-error.ts";
+import { errorsIn } from "../../errors/suppressed.ts";
 
 /** How libraries mark a cancellation: Node.js, the DOM, axios, got and undici, among others. */
 const cancellationNames = /(?:Abort|Aborted|Cancel|Cancell?ed|Cancell?ation)(?:Error|Exception)$/;

@@ -1,21 +1,21 @@
-import { Closed, type QuorateError, SessionExpired } from "../../errors/quorate-error.js";
-import type { LockMode } from "../../kv/lock-put.js";
-import type { Ownership } from "../../kv/options.js";
-import { Deadline } from "../../process/deadline.js";
-import { lazyAbortController } from "../../process/lazy-abort-controller.js";
-import { untilDeadline } from "../../process/timeout.js";
-import { leaveQueue, untilLeft } from "./departure.js";
-import type { Entered } from "./enter-queue.js";
-import { HoldExceeded } from "./hold-limit.js";
-import { beginHold, type HoldEnd, type HoldKind } from "./hold-observer.js";
-import type { AcquireOptions, HoldLimit, WaitListener } from "./options.js";
-import { deletedError, type OwnEntry } from "./own-entry.js";
-import { recordOwned } from "./owned-keys.js";
-import { mutex, queuesOf } from "./queue.js";
-import type { QueueClient } from "./queue-client.js";
-import { type Admitted, type QueueListeners, waitInQueue } from "./queue-wait.js";
-import { WaitAccount } from "./wait-account.js";
-import { atMostOnce, whileWaiting } from "./waiting.js";
+import { Closed, type QuorateError, SessionExpired } from "../../errors/quorate-error.ts";
+import type { LockMode } from "../../kv/lock-put.ts";
+import type { Ownership } from "../../kv/options.ts";
+import { Deadline } from "../../process/deadline.ts";
+import { lazyAbortController } from "../../process/lazy-abort-controller.ts";
+import { untilDeadline } from "../../process/timeout.ts";
+import { leaveQueue, untilLeft } from "./departure.ts";
+import type { Entered } from "./enter-queue.ts";
+import { HoldExceeded } from "./hold-limit.ts";
+import { beginHold, type HoldEnd, type HoldKind } from "./hold-observer.ts";
+import type { AcquireOptions, HoldLimit, WaitListener } from "./options.ts";
+import { deletedError, type OwnEntry } from "./own-entry.ts";
+import { recordOwned } from "./owned-keys.ts";
+import { mutex, queuesOf } from "./queue.ts";
+import type { QueueClient } from "./queue-client.ts";
+import { type Admitted, type QueueListeners, waitInQueue } from "./queue-wait.ts";
+import { WaitAccount } from "./wait-account.ts";
+import { atMostOnce, whileWaiting } from "./waiting.ts";
 
 /** How a recipe contends for a key, if not as a plain mutex. */
 export interface Contention {

@@ -1,15 +1,15 @@
-import { duration } from "../../errors/duration.js";
+import { duration } from "../../errors/duration.ts";
 import {
   Closed,
   Fenced,
   HistoryChanged,
   OutcomeUnknown,
   SessionExpired,
-} from "../../errors/quorate-error.js";
-import type { CallOptions } from "../../process/call-options.js";
-import { pause, RETRY_PAUSE_MS } from "../../process/retry.js";
-import type { QueueEntry } from "./queue.js";
-import type { QueueClient } from "./queue-client.js";
+} from "../../errors/quorate-error.ts";
+import type { CallOptions } from "../../process/call-options.ts";
+import { pause, RETRY_PAUSE_MS } from "../../process/retry.ts";
+import type { QueueEntry } from "./queue.ts";
+import type { QueueClient } from "./queue-client.ts";
 
 /**
  * Deletes a contender's entry, which would otherwise block the queue for as long as the session lives, and

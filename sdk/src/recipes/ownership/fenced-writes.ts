@@ -1,16 +1,16 @@
-import { attempt } from "../../errors/attempt.js";
-import { InvalidArgument } from "../../errors/quorate-error.js";
-import { isJoint, keysOf } from "../../kv/joint-fence.js";
+import { attempt } from "../../errors/attempt.ts";
+import { InvalidArgument } from "../../errors/quorate-error.ts";
+import { isJoint, keysOf } from "../../kv/joint-fence.ts";
 import type {
   DeleteOptions,
   JointOwnership,
   MutationOptions,
   Ownership,
   PutOptions,
-} from "../../kv/options.js";
-import type { DeleteOutcome, PutOutcome, TxnOutcome } from "../../kv/outcome.js";
-import type { TxnSpec } from "../../kv/txn.js";
-import { Handle } from "../../process/handle.js";
+} from "../../kv/options.ts";
+import type { DeleteOutcome, PutOutcome, TxnOutcome } from "../../kv/outcome.ts";
+import type { TxnSpec } from "../../kv/txn.ts";
+import { Handle } from "../../process/handle.ts";
 
 /** The client methods that accept a fence. */
 interface Writer {

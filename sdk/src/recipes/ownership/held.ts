@@ -1,7 +1,7 @@
-import type { Ownership } from "../../kv/options.js";
-import { Handle } from "../../process/handle.js";
-import type { Contender } from "./contender.js";
-import { noteRelease } from "./run.js";
+import type { Ownership } from "../../kv/options.ts";
+import { Handle } from "../../process/handle.ts";
+import type { Contender } from "./contender.ts";
+import { noteRelease } from "./run.ts";
 
 /** The base class of locks and leaderships: an ownership that has been acquired and can be released. */
 export abstract class Held extends Handle implements Ownership, AsyncDisposable {

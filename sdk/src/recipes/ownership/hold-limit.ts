@@ -1,5 +1,5 @@
-import { duration } from "../../errors/duration.js";
-import { Fenced } from "../../errors/quorate-error.js";
+import { duration } from "../../errors/duration.ts";
+import { Fenced } from "../../errors/quorate-error.ts";
 
 /** The reason for the loss of a lock that was held for longer than `holdMaxMs`. */
 export class HoldExceeded extends Fenced {

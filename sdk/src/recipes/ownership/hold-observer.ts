@@ -1,5 +1,5 @@
-import type { QuorateError } from "../../errors/quorate-error.js";
-import { processWide } from "../../process/process-wide.js";
+import type { QuorateError } from "../../errors/quorate-error.ts";
+import { processWide } from "../../process/process-wide.ts";
 
 /** Called when an ownership ends, with the reason if it was lost. */
 export type HoldEnd = (loss: QuorateError | undefined) => void;

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { eventually } from "../../../../test/eventually.js";
-import { scriptedCluster } from "../../../test-support/scripted-cluster.js";
+import { eventually } from "../../../../test/eventually.ts";
+import { scriptedCluster } from "../../../test-support/scripted-cluster.ts";
 
 const { startNode, open } = scriptedCluster();
 

@@ -1,12 +1,12 @@
 import { expect, it, vi } from "vitest";
-import { eventually } from "../../../../test/eventually.js";
-import { expectWarnings } from "../../../../test/warnings.js";
-import { scriptedCluster } from "../../../test-support/scripted-cluster.js";
-import { steadyClock } from "../../../test-support/steady-clock.js";
-import { bounds } from "../../bounds.js";
-import { Overloaded } from "../../errors/quorate-error.js";
-import { untilAborted } from "../../process/abort-listeners.js";
-import { SessionSuccession } from "../../session/session-succession.js";
+import { eventually } from "../../../../test/eventually.ts";
+import { expectWarnings } from "../../../../test/warnings.ts";
+import { scriptedCluster } from "../../../test-support/scripted-cluster.ts";
+import { steadyClock } from "../../../test-support/steady-clock.ts";
+import { bounds } from "../../bounds.ts";
+import { Overloaded } from "../../errors/quorate-error.ts";
+import { untilAborted } from "../../process/abort-listeners.ts";
+import { SessionSuccession } from "../../session/session-succession.ts";
 
 steadyClock();
 

@@ -1,6 +1,6 @@
-import type { QuorateError } from "../../errors/quorate-error.js";
-import type { MutationOptions } from "../../kv/options.js";
-import type { CallOptions } from "../../process/call-options.js";
+import type { QuorateError } from "../../errors/quorate-error.ts";
+import type { MutationOptions } from "../../kv/options.ts";
+import type { CallOptions } from "../../process/call-options.ts";
 
 /** Options of calls that wait for others: `lock`, `campaign`, `until`, `barrier` and the like. */
 export interface AcquireOptions extends CallOptions {

@@ -1,12 +1,12 @@
 import { releaseRequestPath } from "#common/recipes/lock-queues";
-import { bounds } from "../../bounds.js";
-import { Fenced, Internal, QuorateError, SessionExpired } from "../../errors/quorate-error.js";
-import type { Entry } from "../../kv/entry.js";
-import type { LockMode } from "../../kv/lock-put.js";
-import { retryTemporary } from "../../process/retry.js";
-import type { AwaitedLock } from "../../watch/watch-event.js";
-import type { QueueEntry } from "./queue.js";
-import type { QueueClient } from "./queue-client.js";
+import { bounds } from "../../bounds.ts";
+import { Fenced, Internal, QuorateError, SessionExpired } from "../../errors/quorate-error.ts";
+import type { Entry } from "../../kv/entry.ts";
+import type { LockMode } from "../../kv/lock-put.ts";
+import { retryTemporary } from "../../process/retry.ts";
+import type { AwaitedLock } from "../../watch/watch-event.ts";
+import type { QueueEntry } from "./queue.ts";
+import type { QueueClient } from "./queue-client.ts";
 
 const ACQUIRED = Promise.resolve();
 

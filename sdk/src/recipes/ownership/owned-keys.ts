@@ -1,4 +1,4 @@
-import type { QueueClient } from "./queue-client.js";
+import type { QueueClient } from "./queue-client.ts";
 
 const ownedBy = new WeakMap<QueueClient, Map<string, number>>();
 

@@ -1,16 +1,16 @@
-import type { ErrorBoundary } from "../../errors/error-boundary.js";
-import type { QuorateError } from "../../errors/quorate-error.js";
-import type { HistoryOptions, Version } from "../../kv/history.js";
-import type { KvClient } from "../../kv/kv-client.js";
-import type { ListOptions, MutationOptions, PutOptions } from "../../kv/options.js";
-import type { Listing, PutOutcome, TxnOutcome } from "../../kv/outcome.js";
-import type { RecipeTxn } from "../../kv/txn.js";
-import type { Leases } from "../../lease/leases.js";
-import type { ConnectionState } from "../../options/options.js";
-import type { CallOptions, WithdrawOptions } from "../../process/call-options.js";
-import type { Departures } from "../../process/departures.js";
-import type { RecipeWatchOptions, Watch } from "../../watch/watch-event.js";
-import type { RunningWork } from "./running-work.js";
+import type { ErrorBoundary } from "../../errors/error-boundary.ts";
+import type { QuorateError } from "../../errors/quorate-error.ts";
+import type { HistoryOptions, Version } from "../../kv/history.ts";
+import type { KvClient } from "../../kv/kv-client.ts";
+import type { ListOptions, MutationOptions, PutOptions } from "../../kv/options.ts";
+import type { Listing, PutOutcome, TxnOutcome } from "../../kv/outcome.ts";
+import type { RecipeTxn } from "../../kv/txn.ts";
+import type { Leases } from "../../lease/leases.ts";
+import type { ConnectionState } from "../../options/options.ts";
+import type { CallOptions, WithdrawOptions } from "../../process/call-options.ts";
+import type { Departures } from "../../process/departures.ts";
+import type { RecipeWatchOptions, Watch } from "../../watch/watch-event.ts";
+import type { RunningWork } from "./running-work.ts";
 
 /** The reads that describe the contenders of a lock. They are not tied to a session. */
 export interface ContenderReader extends Pick<Leases, "leaseStatus" | "leases"> {

@@ -1,8 +1,8 @@
 import { expect, it, vi } from "vitest";
-import { scriptedCluster } from "../../../test-support/scripted-cluster.js";
-import { steadyClock } from "../../../test-support/steady-clock.js";
-import { PermissionDenied } from "../../errors/quorate-error.js";
-import { describeHolder, surveyQueues } from "./queue-survey.js";
+import { scriptedCluster } from "../../../test-support/scripted-cluster.ts";
+import { steadyClock } from "../../../test-support/steady-clock.ts";
+import { PermissionDenied } from "../../errors/quorate-error.ts";
+import { describeHolder, surveyQueues } from "./queue-survey.ts";
 
 steadyClock();
 

@@ -1,8 +1,8 @@
-import { ErrorCode, LockKind } from "@quorate/proto";
 import { describe, expect, it } from "vitest";
-import { eventually, sleep } from "../../../../test/eventually.js";
-import { scriptedCluster } from "../../../test-support/scripted-cluster.js";
-import { steadyClock } from "../../../test-support/steady-clock.js";
+import { ErrorCode, LockKind } from "#proto";
+import { eventually, sleep } from "../../../../test/eventually.ts";
+import { scriptedCluster } from "../../../test-support/scripted-cluster.ts";
+import { steadyClock } from "../../../test-support/steady-clock.ts";
 
 steadyClock();
 

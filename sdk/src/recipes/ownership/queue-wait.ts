@@ -1,15 +1,15 @@
 import { holdersOf } from "#common/recipes/lock-queues";
-import { DeadlineExceeded, Fenced, InvalidArgument, type QuorateError } from "../../errors/quorate-error.js";
-import { op } from "../../kv/op.js";
-import { sequentialPath } from "../../kv/sequential-path.js";
-import { pause } from "../../process/retry.js";
-import { unlessAborted, untilDeadline } from "../../process/timeout.js";
-import { leaveQueue } from "./departure.js";
-import { type Entered, type EntryRequest, enterQueue, untilEntered } from "./enter-queue.js";
-import { goneError, OwnEntry } from "./own-entry.js";
-import type { QueueEntry } from "./queue.js";
-import type { QueueClient } from "./queue-client.js";
-import { keepDespiteAbort } from "./waiting.js";
+import { DeadlineExceeded, Fenced, InvalidArgument, type QuorateError } from "../../errors/quorate-error.ts";
+import { op } from "../../kv/op.ts";
+import { sequentialPath } from "../../kv/sequential-path.ts";
+import { pause } from "../../process/retry.ts";
+import { unlessAborted, untilDeadline } from "../../process/timeout.ts";
+import { leaveQueue } from "./departure.ts";
+import { type Entered, type EntryRequest, enterQueue, untilEntered } from "./enter-queue.ts";
+import { goneError, OwnEntry } from "./own-entry.ts";
+import type { QueueEntry } from "./queue.ts";
+import type { QueueClient } from "./queue-client.ts";
+import { keepDespiteAbort } from "./waiting.ts";
 
 /** The delay before checking again whether the session may have expired, in milliseconds. */
 const LAPSED_PAUSE_MS = 50;

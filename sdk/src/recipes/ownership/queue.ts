@@ -1,5 +1,5 @@
 import { holdersOf, readersOf, waitersOf, writersOf } from "#common/recipes/lock-queues";
-import type { LockMode } from "../../kv/lock-put.js";
+import type { LockMode } from "../../kv/lock-put.ts";
 
 /** Identifies a contender's queue entry. The entry's create revision is the fencing token. */
 export interface QueueEntry {

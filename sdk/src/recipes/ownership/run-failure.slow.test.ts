@@ -1,11 +1,11 @@
 import { runInNewContext } from "node:vm";
 import { expect, it, vi } from "vitest";
-import { eventually } from "../../../../test/eventually.js";
-import { scriptedCluster } from "../../../test-support/scripted-cluster.js";
-import { steadyClock } from "../../../test-support/steady-clock.js";
-import { untilAborted } from "../../process/abort-listeners.js";
-import type { Held } from "./held.js";
-import type { RunFailure } from "./options.js";
+import { eventually } from "../../../../test/eventually.ts";
+import { scriptedCluster } from "../../../test-support/scripted-cluster.ts";
+import { steadyClock } from "../../../test-support/steady-clock.ts";
+import { untilAborted } from "../../process/abort-listeners.ts";
+import type { Held } from "./held.ts";
+import type { RunFailure } from "./options.ts";
 
 steadyClock();
 const { startNode, open } = scriptedCluster();

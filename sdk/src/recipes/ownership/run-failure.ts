@@ -1,17 +1,17 @@
-import { isRecoverable } from "../../errors/classification.js";
-import { propertyOf } from "../../errors/property.js";
-import { Fenced, FutureRevision, OwnershipLost, type QuorateError } from "../../errors/quorate-error.js";
-import { errorsIn } from "../../errors/suppressed.js";
-import { runError } from "../../errors/thrown-text.js";
-import { isWaitTimeout } from "../../errors/wait-timeout.js";
-import { compare } from "../../kv/compare.js";
-import { warn } from "../../process/warning.js";
-import { isCancellation } from "./cancellation.js";
-import { Held } from "./held.js";
-import { HoldExceeded } from "./hold-limit.js";
-import type { RunFailure } from "./options.js";
-import type { SessionClient } from "./queue-client.js";
-import { isLost } from "./run.js";
+import { isRecoverable } from "../../errors/classification.ts";
+import { propertyOf } from "../../errors/property.ts";
+import { Fenced, FutureRevision, OwnershipLost, type QuorateError } from "../../errors/quorate-error.ts";
+import { errorsIn } from "../../errors/suppressed.ts";
+import { runError } from "../../errors/thrown-text.ts";
+import { isWaitTimeout } from "../../errors/wait-timeout.ts";
+import { compare } from "../../kv/compare.ts";
+import { warn } from "../../process/warning.ts";
+import { isCancellation } from "./cancellation.ts";
+import { Held } from "./held.ts";
+import { HoldExceeded } from "./hold-limit.ts";
+import type { RunFailure } from "./options.ts";
+import type { SessionClient } from "./queue-client.ts";
+import { isLost } from "./run.ts";
 
 /** A run of a long-running recipe's work that has thrown. */
 interface FailedRun {

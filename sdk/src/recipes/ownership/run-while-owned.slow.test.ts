@@ -1,10 +1,10 @@
-import { ErrorCode } from "@quorate/proto";
 import { describe, expect, it, vi } from "vitest";
-import { eventually } from "../../../../test/eventually.js";
-import { expectWarnings } from "../../../../test/warnings.js";
-import { scriptedCluster } from "../../../test-support/scripted-cluster.js";
-import type { ScriptedNode } from "../../../test-support/scripted-node.js";
-import { steadyClock } from "../../../test-support/steady-clock.js";
+import { ErrorCode } from "#proto";
+import { eventually } from "../../../../test/eventually.ts";
+import { expectWarnings } from "../../../../test/warnings.ts";
+import { scriptedCluster } from "../../../test-support/scripted-cluster.ts";
+import type { ScriptedNode } from "../../../test-support/scripted-node.ts";
+import { steadyClock } from "../../../test-support/steady-clock.ts";
 import {
   Closed,
   DeadlineExceeded,
@@ -13,9 +13,9 @@ import {
   OutcomeUnknown,
   PermissionDenied,
   QuorateError,
-} from "../../errors/quorate-error.js";
-import type { Lock } from "../locks/lock.js";
-import type { RunFailure } from "./options.js";
+} from "../../errors/quorate-error.ts";
+import type { Lock } from "../locks/lock.ts";
+import type { RunFailure } from "./options.ts";
 
 steadyClock();
 

@@ -1,16 +1,16 @@
-import { attempt } from "../../errors/attempt.js";
-import { isAuthError, isFinal } from "../../errors/classification.js";
-import { withUnknownOutcome } from "../../errors/error-class.js";
-import { Fenced, type QuorateError, SessionExpired } from "../../errors/quorate-error.js";
-import { abortWith } from "../../process/abort-listeners.js";
-import { lazyAbortController } from "../../process/lazy-abort-controller.js";
-import { pause, RETRY_PAUSE_MS, RestartPause } from "../../process/retry.js";
-import type { Held } from "./held.js";
-import { nextSession } from "./next-session.js";
-import type { AcquireOptions, RunOptions } from "./options.js";
-import type { SessionClient, SessionSource } from "./queue-client.js";
-import { isLost } from "./run.js";
-import { failureOf, warnOfFailure } from "./run-failure.js";
+import { attempt } from "../../errors/attempt.ts";
+import { isAuthError, isFinal } from "../../errors/classification.ts";
+import { withUnknownOutcome } from "../../errors/error-class.ts";
+import { Fenced, type QuorateError, SessionExpired } from "../../errors/quorate-error.ts";
+import { abortWith } from "../../process/abort-listeners.ts";
+import { lazyAbortController } from "../../process/lazy-abort-controller.ts";
+import { pause, RETRY_PAUSE_MS, RestartPause } from "../../process/retry.ts";
+import type { Held } from "./held.ts";
+import { nextSession } from "./next-session.ts";
+import type { AcquireOptions, RunOptions } from "./options.ts";
+import type { SessionClient, SessionSource } from "./queue-client.ts";
+import { isLost } from "./run.ts";
+import { failureOf, warnOfFailure } from "./run-failure.ts";
 
 /**
  * Work to run while holding a lock or leadership. Stop promptly when `signal` is aborted, because another

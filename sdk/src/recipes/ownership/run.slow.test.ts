@@ -1,13 +1,13 @@
 // Every recipe that runs a function under a lock, against every way in which that function can end.
 import { describe, expect, it } from "vitest";
 import { jobRecordPath, parseJobRecord } from "#common/recipes/job-record";
-import { eventually, sleep } from "../../../../test/eventually.js";
-import { collectWarnings } from "../../../../test/warnings.js";
-import { scriptedCluster } from "../../../test-support/scripted-cluster.js";
-import { codeOf, gate } from "../../../test-support/work-recipes.js";
-import { clientCalls } from "../../client/arguments.js";
-import { untilAborted } from "../../process/abort-listeners.js";
-import { queueCalls } from "../queues/arguments.js";
+import { eventually, sleep } from "../../../../test/eventually.ts";
+import { collectWarnings } from "../../../../test/warnings.ts";
+import { scriptedCluster } from "../../../test-support/scripted-cluster.ts";
+import { codeOf, gate } from "../../../test-support/work-recipes.ts";
+import { clientCalls } from "../../client/arguments.ts";
+import { untilAborted } from "../../process/abort-listeners.ts";
+import { queueCalls } from "../queues/arguments.ts";
 
 const { startNode, open } = scriptedCluster();
 

@@ -1,12 +1,12 @@
-import { Closed, Fenced, OwnershipLost } from "../../errors/quorate-error.js";
-import { isJoint, keysOf } from "../../kv/joint-fence.js";
-import type { JointOwnership, Ownership } from "../../kv/options.js";
-import { onceAborted } from "../../process/abort-listeners.js";
-import { Deadline } from "../../process/deadline.js";
-import { lazyAbortController } from "../../process/lazy-abort-controller.js";
-import { enclosingMarkers, Frame } from "../../process/work-context.js";
-import { isCancellation, isCausedByAbort } from "./cancellation.js";
-import { HoldExceeded } from "./hold-limit.js";
+import { Closed, Fenced, OwnershipLost } from "../../errors/quorate-error.ts";
+import { isJoint, keysOf } from "../../kv/joint-fence.ts";
+import type { JointOwnership, Ownership } from "../../kv/options.ts";
+import { onceAborted } from "../../process/abort-listeners.ts";
+import { Deadline } from "../../process/deadline.ts";
+import { lazyAbortController } from "../../process/lazy-abort-controller.ts";
+import { enclosingMarkers, Frame } from "../../process/work-context.ts";
+import { isCancellation, isCausedByAbort } from "./cancellation.ts";
+import { HoldExceeded } from "./hold-limit.ts";
 
 /**
  * How long writes are refused that may belong to a function without its lock, in milliseconds. It is several

@@ -1,11 +1,11 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { describe, expect, it, vi } from "vitest";
-import { eventually, sleep } from "../../../../test/eventually.js";
-import { scriptedCluster } from "../../../test-support/scripted-cluster.js";
-import { codeOf, gate, workRecipes } from "../../../test-support/work-recipes.js";
-import { Fenced } from "../../errors/quorate-error.js";
-import { untilAborted } from "../../process/abort-listeners.js";
-import { enclosingMarkers } from "../../process/work-context.js";
+import { eventually, sleep } from "../../../../test/eventually.ts";
+import { scriptedCluster } from "../../../test-support/scripted-cluster.ts";
+import { codeOf, gate, workRecipes } from "../../../test-support/work-recipes.ts";
+import { Fenced } from "../../errors/quorate-error.ts";
+import { untilAborted } from "../../process/abort-listeners.ts";
+import { enclosingMarkers } from "../../process/work-context.ts";
 
 const { startNode, open } = scriptedCluster();
 

@@ -1,12 +1,12 @@
-import { duration } from "../../errors/duration.js";
-import { Closed, Fenced } from "../../errors/quorate-error.js";
-import { keysOf, locksOf } from "../../kv/joint-fence.js";
-import type { MutationOptions, Ownership } from "../../kv/options.js";
-import { abortWith, onceAborted } from "../../process/abort-listeners.js";
-import { Deadline } from "../../process/deadline.js";
-import { throwUncaught } from "../../process/uncaught.js";
-import { warn } from "../../process/warning.js";
-import { enclosingMarkers, outsideWork, runMarked } from "../../process/work-context.js";
+import { duration } from "../../errors/duration.ts";
+import { Closed, Fenced } from "../../errors/quorate-error.ts";
+import { keysOf, locksOf } from "../../kv/joint-fence.ts";
+import type { MutationOptions, Ownership } from "../../kv/options.ts";
+import { abortWith, onceAborted } from "../../process/abort-listeners.ts";
+import { Deadline } from "../../process/deadline.ts";
+import { throwUncaught } from "../../process/uncaught.ts";
+import { warn } from "../../process/warning.ts";
+import { enclosingMarkers, outsideWork, runMarked } from "../../process/work-context.ts";
 import {
   enclosingRuns,
   isSame,
@@ -15,7 +15,7 @@ import {
   Run,
   type RunRegistry,
   type StopOptions,
-} from "./run.js";
+} from "./run.ts";
 
 /**
  * How long a `close` that a function has called waits for that function. The caller is usually a SIGTERM

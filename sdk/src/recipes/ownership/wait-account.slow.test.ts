@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
-import { eventually, sleep } from "../../../../test/eventually.js";
-import { FakeLink } from "../../../test-support/fake-link.js";
-import { scriptedCluster } from "../../../test-support/scripted-cluster.js";
-import type { ScriptedNode } from "../../../test-support/scripted-node.js";
-import { steadyClock } from "../../../test-support/steady-clock.js";
+import { eventually, sleep } from "../../../../test/eventually.ts";
+import { FakeLink } from "../../../test-support/fake-link.ts";
+import { scriptedCluster } from "../../../test-support/scripted-cluster.ts";
+import type { ScriptedNode } from "../../../test-support/scripted-node.ts";
+import { steadyClock } from "../../../test-support/steady-clock.ts";
 
 steadyClock();
 

@@ -1,15 +1,15 @@
 import { formatClient } from "#common/client-info";
-import { duration } from "../../errors/duration.js";
-import type { LockContender, LockWait } from "../../errors/lock-wait.js";
-import type { QuorateError } from "../../errors/quorate-error.js";
-import { waitTimeout } from "../../errors/wait-timeout.js";
-import { abortWith } from "../../process/abort-listeners.js";
-import { after, type LongTimer } from "../../process/long-timer.js";
-import { unlessAborted } from "../../process/timeout.js";
-import { ownsAny } from "./owned-keys.js";
-import type { QueueClient } from "./queue-client.js";
-import { describeHolder, type QueueSurvey, surveyQueues } from "./queue-survey.js";
-import { described } from "./who.js";
+import { duration } from "../../errors/duration.ts";
+import type { LockContender, LockWait } from "../../errors/lock-wait.ts";
+import type { QuorateError } from "../../errors/quorate-error.ts";
+import { waitTimeout } from "../../errors/wait-timeout.ts";
+import { abortWith } from "../../process/abort-listeners.ts";
+import { after, type LongTimer } from "../../process/long-timer.ts";
+import { unlessAborted } from "../../process/timeout.ts";
+import { ownsAny } from "./owned-keys.ts";
+import type { QueueClient } from "./queue-client.ts";
+import { describeHolder, type QueueSurvey, surveyQueues } from "./queue-survey.ts";
+import { described } from "./who.ts";
 
 /** The share of a timeout by which its explanation may delay the error. */
 const EXPLANATION_SHARE = 0.1;

@@ -1,13 +1,13 @@
-import { withCallers } from "../../errors/callers.js";
-import { duration } from "../../errors/duration.js";
-import { Cancelled } from "../../errors/quorate-error.js";
-import { waitTimeout } from "../../errors/wait-timeout.js";
-import { onAbort } from "../../process/abort-listeners.js";
-import { Deadline } from "../../process/deadline.js";
-import { LightAbortController } from "../../process/light-abort-controller.js";
-import type { AcquireOptions } from "./options.js";
-import type { QueueClient } from "./queue-client.js";
-import type { WaitAccount } from "./wait-account.js";
+import { withCallers } from "../../errors/callers.ts";
+import { duration } from "../../errors/duration.ts";
+import { Cancelled } from "../../errors/quorate-error.ts";
+import { waitTimeout } from "../../errors/wait-timeout.ts";
+import { onAbort } from "../../process/abort-listeners.ts";
+import { Deadline } from "../../process/deadline.ts";
+import { LightAbortController } from "../../process/light-abort-controller.ts";
+import type { AcquireOptions } from "./options.ts";
+import type { QueueClient } from "./queue-client.ts";
+import type { WaitAccount } from "./wait-account.ts";
 
 /** The errors that ended a wait before any abort. A set, because `lockAll` nests one wait in another. */
 const keptErrors = new WeakSet<Error>();

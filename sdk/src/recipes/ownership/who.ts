@@ -5,14 +5,14 @@ import {
   type QueueRead,
   readContenders,
 } from "#common/recipes/lock-contenders";
-import type { LockContender } from "../../errors/lock-wait.js";
-import type { HistoryOptions } from "../../kv/history.js";
-import type { LeaseStatusOptions } from "../../lease/leases.js";
-import type { CallOptions } from "../../process/call-options.js";
-import { timeLeft } from "../../process/time-left.js";
-import { throwIfAborted } from "../../process/timeout.js";
-import { warn } from "../../process/warning.js";
-import type { ContenderReader } from "./queue-client.js";
+import type { LockContender } from "../../errors/lock-wait.ts";
+import type { HistoryOptions } from "../../kv/history.ts";
+import type { LeaseStatusOptions } from "../../lease/leases.ts";
+import type { CallOptions } from "../../process/call-options.ts";
+import { timeLeft } from "../../process/time-left.ts";
+import { throwIfAborted } from "../../process/timeout.ts";
+import { warn } from "../../process/warning.ts";
+import type { ContenderReader } from "./queue-client.ts";
 
 /** The holders and waiters of a lock, semaphore or election. */
 export interface LockContenders {

@@ -1,9 +1,9 @@
-import { call } from "../../arguments/call.js";
-import { optionsOf } from "../../arguments/option-reader.js";
-import { callOptions } from "../../arguments/parameters.js";
-import { duration, durationOrZero, listener, pathSegment, upTo } from "../../arguments/readers.js";
-import { bounds } from "../../bounds.js";
-import type { PartitionsOptions } from "./options.js";
+import { call } from "../../arguments/call.ts";
+import { optionsOf } from "../../arguments/option-reader.ts";
+import { callOptions } from "../../arguments/parameters.ts";
+import { duration, durationOrZero, listener, pathSegment, upTo } from "../../arguments/readers.ts";
+import { bounds } from "../../bounds.ts";
+import type { PartitionsOptions } from "./options.ts";
 
 export const partitionsOptions = optionsOf<PartitionsOptions>({
   ...callOptions.readers,

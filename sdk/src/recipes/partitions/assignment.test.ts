@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { type Assignment, assign, type Share } from "./assignment.js";
+import { type Assignment, assign, type Share } from "./assignment.ts";
 
 const none: Assignment = new Map();
 const equal = (...ids: string[]): Share[] => ids.map((id) => ({ id, weight: 1 }));

@@ -1,6 +1,6 @@
 import { type GroupPaths, parseAssignment, parseWorker } from "#common/recipes/partition-groups";
-import type { Entry } from "../../kv/entry.js";
-import { type Assignment, assign, type Share } from "./assignment.js";
+import type { Entry } from "../../kv/entry.ts";
+import { type Assignment, assign, type Share } from "./assignment.ts";
 
 /** A group of workers at one revision. */
 export interface Group {

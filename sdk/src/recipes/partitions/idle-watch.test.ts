@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { NoQuorum, type QuorateError } from "../../errors/quorate-error.js";
-import { IDLE_MAX_MS, IdleWatch } from "./idle-watch.js";
+import { NoQuorum, type QuorateError } from "../../errors/quorate-error.ts";
+import { IDLE_MAX_MS, IdleWatch } from "./idle-watch.ts";
 
 beforeEach(() => {
   vi.useFakeTimers();

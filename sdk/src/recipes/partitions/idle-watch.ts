@@ -1,6 +1,6 @@
-import { duration } from "../../errors/duration.js";
-import { DeadlineExceeded, type QuorateError } from "../../errors/quorate-error.js";
-import { warn } from "../../process/warning.js";
+import { duration } from "../../errors/duration.ts";
+import { DeadlineExceeded, type QuorateError } from "../../errors/quorate-error.ts";
+import { warn } from "../../process/warning.ts";
 
 /**
  * How long a worker may own no partitions before that is reported, in milliseconds. Most outages and

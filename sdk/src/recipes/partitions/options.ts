@@ -1,6 +1,6 @@
-import type { QuorateError } from "../../errors/quorate-error.js";
-import type { CallOptions } from "../../process/call-options.js";
-import type { RunListeners } from "../ownership/options.js";
+import type { QuorateError } from "../../errors/quorate-error.ts";
+import type { CallOptions } from "../../process/call-options.ts";
+import type { RunListeners } from "../ownership/options.ts";
 
 /** Options of `partitions`. `timeoutMs` and `signal` apply to joining the group, not to the work. */
 export interface PartitionsOptions extends CallOptions, RunListeners {

@@ -1,18 +1,18 @@
 import type { GroupPaths } from "#common/recipes/partition-groups";
-import { duration } from "../../errors/duration.js";
-import { Fenced, type QuorateError } from "../../errors/quorate-error.js";
-import { runError } from "../../errors/thrown-text.js";
-import { onceAborted, untilAborted } from "../../process/abort-listeners.js";
-import { Deadline } from "../../process/deadline.js";
-import { RejectionWarning } from "../../process/rejection-warning.js";
-import { isCancellation } from "../ownership/cancellation.js";
-import { Held } from "../ownership/held.js";
-import type { RunListeners } from "../ownership/options.js";
-import type { SessionSource } from "../ownership/queue-client.js";
-import { warnOfFailure } from "../ownership/run-failure.js";
-import { type OwnedWork, runWhileOwned } from "../ownership/run-while-owned.js";
-import type { Group } from "./group.js";
-import { Partition } from "./partition.js";
+import { duration } from "../../errors/duration.ts";
+import { Fenced, type QuorateError } from "../../errors/quorate-error.ts";
+import { runError } from "../../errors/thrown-text.ts";
+import { onceAborted, untilAborted } from "../../process/abort-listeners.ts";
+import { Deadline } from "../../process/deadline.ts";
+import { RejectionWarning } from "../../process/rejection-warning.ts";
+import { isCancellation } from "../ownership/cancellation.ts";
+import { Held } from "../ownership/held.ts";
+import type { RunListeners } from "../ownership/options.ts";
+import type { SessionSource } from "../ownership/queue-client.ts";
+import { warnOfFailure } from "../ownership/run-failure.ts";
+import { type OwnedWork, runWhileOwned } from "../ownership/run-while-owned.ts";
+import type { Group } from "./group.ts";
+import { Partition } from "./partition.ts";
 
 /** Options of {@link PartitionRuns}. */
 export interface PartitionRunsOptions extends RunListeners {

@@ -1,15 +1,15 @@
-import { ErrorCode } from "@quorate/proto";
 import { describe, expect, it } from "vitest";
-import { eventually } from "../../../../test/eventually.js";
-import { expectWarnings } from "../../../../test/warnings.js";
-import { scriptedCluster } from "../../../test-support/scripted-cluster.js";
-import { steadyClock } from "../../../test-support/steady-clock.js";
-import type { Quorate } from "../../client/quorate.js";
-import { Unavailable } from "../../errors/quorate-error.js";
-import type { RunFailure } from "../ownership/options.js";
-import type { PartitionsOptions } from "./options.js";
-import type { Partition } from "./partition.js";
-import type { PartitionWorker } from "./partition-worker.js";
+import { ErrorCode } from "#proto";
+import { eventually } from "../../../../test/eventually.ts";
+import { expectWarnings } from "../../../../test/warnings.ts";
+import { scriptedCluster } from "../../../test-support/scripted-cluster.ts";
+import { steadyClock } from "../../../test-support/steady-clock.ts";
+import type { Quorate } from "../../client/quorate.ts";
+import { Unavailable } from "../../errors/quorate-error.ts";
+import type { RunFailure } from "../ownership/options.ts";
+import type { PartitionsOptions } from "./options.ts";
+import type { Partition } from "./partition.ts";
+import type { PartitionWorker } from "./partition-worker.ts";
 
 steadyClock();
 

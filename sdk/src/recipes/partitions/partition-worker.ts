@@ -1,23 +1,23 @@
 import { GroupPaths } from "#common/recipes/partition-groups";
-import { withUnknownOutcome } from "../../errors/error-class.js";
-import { Closed, HistoryChanged } from "../../errors/quorate-error.js";
-import { onceAborted } from "../../process/abort-listeners.js";
-import { Deadline } from "../../process/deadline.js";
-import { Handle } from "../../process/handle.js";
-import { throwIfAborted, within } from "../../process/timeout.js";
-import { enclosingMarkers, runMarked } from "../../process/work-context.js";
-import { Cache } from "../cache/cache.js";
-import type { CacheSource } from "../cache/subtree-feed.js";
-import { PersistentKey } from "../discovery/persistent-key.js";
-import type { SessionSource } from "../ownership/queue-client.js";
-import type { OwnedWork } from "../ownership/run-while-owned.js";
-import { partitionWorkerCalls } from "./arguments.js";
-import { type Group, readGroup } from "./group.js";
-import { IdleWatch } from "./idle-watch.js";
-import type { PartitionsOptions } from "./options.js";
-import type { Partition } from "./partition.js";
-import { PartitionRuns } from "./partition-runs.js";
-import { Planner } from "./planner.js";
+import { withUnknownOutcome } from "../../errors/error-class.ts";
+import { Closed, HistoryChanged } from "../../errors/quorate-error.ts";
+import { onceAborted } from "../../process/abort-listeners.ts";
+import { Deadline } from "../../process/deadline.ts";
+import { Handle } from "../../process/handle.ts";
+import { throwIfAborted, within } from "../../process/timeout.ts";
+import { enclosingMarkers, runMarked } from "../../process/work-context.ts";
+import { Cache } from "../cache/cache.ts";
+import type { CacheSource } from "../cache/subtree-feed.ts";
+import { PersistentKey } from "../discovery/persistent-key.ts";
+import type { SessionSource } from "../ownership/queue-client.ts";
+import type { OwnedWork } from "../ownership/run-while-owned.ts";
+import { partitionWorkerCalls } from "./arguments.ts";
+import { type Group, readGroup } from "./group.ts";
+import { IdleWatch } from "./idle-watch.ts";
+import type { PartitionsOptions } from "./options.ts";
+import type { Partition } from "./partition.ts";
+import { PartitionRuns } from "./partition-runs.ts";
+import { Planner } from "./planner.ts";
 
 /**
  * A leaving worker waits up to `drainMs` + HAND_OVER_TIMES * `settleMs` for others to take over its

@@ -1,7 +1,7 @@
-import { Contender } from "../ownership/contender.js";
-import { Held } from "../ownership/held.js";
-import type { AcquireOptions } from "../ownership/options.js";
-import type { QueueClient } from "../ownership/queue-client.js";
+import { Contender } from "../ownership/contender.ts";
+import { Held } from "../ownership/held.ts";
+import type { AcquireOptions } from "../ownership/options.ts";
+import type { QueueClient } from "../ownership/queue-client.ts";
 
 /** A partition number and the assignment that granted it. */
 interface Assigned {

@@ -1,9 +1,9 @@
-import type { QuorateError } from "../../errors/quorate-error.js";
-import { CompareFailed } from "../../kv/compare-failed.js";
-import { RejectionWarning } from "../../process/rejection-warning.js";
-import { RETRY_PAUSE_MS } from "../../process/retry.js";
-import type { SessionSource } from "../ownership/queue-client.js";
-import type { Group } from "./group.js";
+import type { QuorateError } from "../../errors/quorate-error.ts";
+import { CompareFailed } from "../../kv/compare-failed.ts";
+import { RejectionWarning } from "../../process/rejection-warning.ts";
+import { RETRY_PAUSE_MS } from "../../process/retry.ts";
+import type { SessionSource } from "../ownership/queue-client.ts";
+import type { Group } from "./group.ts";
 
 /** The maximum rebalancing delay while workers keep joining and leaving, as a multiple of `settleMs`. */
 const SETTLE_TIMES_MAX = 5;

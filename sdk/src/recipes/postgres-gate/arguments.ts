@@ -1,13 +1,13 @@
-import { BadArgument, unexpected } from "../../arguments/bad-argument.js";
-import { argument, call, options } from "../../arguments/call.js";
-import { optionsOf } from "../../arguments/option-reader.js";
-import { work } from "../../arguments/parameters.js";
-import { durationOrInfinity, listOf, type Reader } from "../../arguments/readers.js";
-import { propertyOf } from "../../errors/property.js";
-import { ownership, someLocks } from "../../kv/option-readers.js";
-import type { Ownership } from "../../kv/options.js";
-import type { GateOptions } from "./gated-transaction.js";
-import { isPoolOrConnection } from "./sql-connection.js";
+import { BadArgument, unexpected } from "../../arguments/bad-argument.ts";
+import { argument, call, options } from "../../arguments/call.ts";
+import { optionsOf } from "../../arguments/option-reader.ts";
+import { work } from "../../arguments/parameters.ts";
+import { durationOrInfinity, listOf, type Reader } from "../../arguments/readers.ts";
+import { propertyOf } from "../../errors/property.ts";
+import { ownership, someLocks } from "../../kv/option-readers.ts";
+import type { Ownership } from "../../kv/options.ts";
+import type { GateOptions } from "./gated-transaction.ts";
+import { isPoolOrConnection } from "./sql-connection.ts";
 
 const database: Reader<unknown> = (given) => {
   if (isPoolOrConnection(given)) return given;

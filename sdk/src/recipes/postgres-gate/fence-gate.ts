@@ -1,11 +1,11 @@
-import { withUnknownOutcome } from "../../errors/error-class.js";
-import { Fenced, InvalidArgument } from "../../errors/quorate-error.js";
-import type { Ownership } from "../../kv/options.js";
-import { abortWith } from "../../process/abort-listeners.js";
-import { lazyAbortController } from "../../process/lazy-abort-controller.js";
-import { fenceGateCalls } from "./arguments.js";
-import { type GateOptions, inSqlTransaction } from "./gated-transaction.js";
-import type { SqlClient, SqlPool } from "./sql-connection.js";
+import { withUnknownOutcome } from "../../errors/error-class.ts";
+import { Fenced, InvalidArgument } from "../../errors/quorate-error.ts";
+import type { Ownership } from "../../kv/options.ts";
+import { abortWith } from "../../process/abort-listeners.ts";
+import { lazyAbortController } from "../../process/lazy-abort-controller.ts";
+import { fenceGateCalls } from "./arguments.ts";
+import { type GateOptions, inSqlTransaction } from "./gated-transaction.ts";
+import type { SqlClient, SqlPool } from "./sql-connection.ts";
 
 /** Stores the highest token seen for a key, and returns a row unless a higher one was seen before. */
 const statement = (key: string, token: string): string =>

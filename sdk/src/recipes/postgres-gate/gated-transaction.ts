@@ -1,11 +1,11 @@
-import { duration } from "../../errors/duration.js";
-import { propertyOf } from "../../errors/property.js";
-import { Closed, DeadlineExceeded, InvalidArgument, OutcomeUnknown } from "../../errors/quorate-error.js";
-import { abortWith } from "../../process/abort-listeners.js";
-import { lazyAbortController } from "../../process/lazy-abort-controller.js";
-import { unlessAborted, untilDeadline } from "../../process/timeout.js";
-import { GuardedConnection } from "./guarded-connection.js";
-import { requireIdle, reserve, type SqlClient, type SqlPool } from "./sql-connection.js";
+import { duration } from "../../errors/duration.ts";
+import { propertyOf } from "../../errors/property.ts";
+import { Closed, DeadlineExceeded, InvalidArgument, OutcomeUnknown } from "../../errors/quorate-error.ts";
+import { abortWith } from "../../process/abort-listeners.ts";
+import { lazyAbortController } from "../../process/lazy-abort-controller.ts";
+import { unlessAborted, untilDeadline } from "../../process/timeout.ts";
+import { GuardedConnection } from "./guarded-connection.ts";
+import { requireIdle, reserve, type SqlClient, type SqlPool } from "./sql-connection.ts";
 
 /** Options of `fenceGate.transaction`. */
 export interface GateOptions {

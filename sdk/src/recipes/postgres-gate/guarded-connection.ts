@@ -1,8 +1,8 @@
-import { propertyOf } from "../../errors/property.js";
-import { InvalidArgument } from "../../errors/quorate-error.js";
-import { immediately } from "../../process/immediate.js";
-import type { SqlClient } from "./sql-connection.js";
-import { transactionControlIn } from "./transaction-control.js";
+import { propertyOf } from "../../errors/property.ts";
+import { InvalidArgument } from "../../errors/quorate-error.ts";
+import { immediately } from "../../process/immediate.ts";
+import type { SqlClient } from "./sql-connection.ts";
+import { transactionControlIn } from "./transaction-control.ts";
 
 /**
  * The work's view of the gate's connection.

@@ -1,7 +1,7 @@
-import { propertyOf } from "../../errors/property.js";
-import { InvalidArgument } from "../../errors/quorate-error.js";
-import { processWide } from "../../process/process-wide.js";
-import { unlessAborted } from "../../process/timeout.js";
+import { propertyOf } from "../../errors/property.ts";
+import { InvalidArgument } from "../../errors/quorate-error.ts";
+import { processWide } from "../../process/process-wide.ts";
+import { unlessAborted } from "../../process/timeout.ts";
 
 /** A connection to PostgreSQL, such as a `PoolClient` of the package pg. */
 export interface SqlClient {

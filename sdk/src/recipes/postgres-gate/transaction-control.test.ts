@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { transactionControlIn } from "./transaction-control.js";
+import { transactionControlIn } from "./transaction-control.ts";
 
 const atomic = "CREATE FUNCTION f() RETURNS int BEGIN ATOMIC SELECT CASE WHEN true THEN 1 END; END";
 

@@ -1,8 +1,8 @@
 import { PRIORITY_MAX } from "#common/recipes/message-queues";
-import { unexpected } from "../../arguments/bad-argument.js";
-import { argument, call, options } from "../../arguments/call.js";
-import { optionsOf } from "../../arguments/option-reader.js";
-import { callOptions, value, work } from "../../arguments/parameters.js";
+import { unexpected } from "../../arguments/bad-argument.ts";
+import { argument, call, options } from "../../arguments/call.ts";
+import { optionsOf } from "../../arguments/option-reader.ts";
+import { callOptions, value, work } from "../../arguments/parameters.ts";
 import {
   abortSignal,
   duration,
@@ -15,10 +15,10 @@ import {
   textValue,
   upTo,
   wholeNumber,
-} from "../../arguments/readers.js";
-import { bounds } from "../../bounds.js";
-import { mutationOptions } from "../../kv/option-readers.js";
-import { acquireOptions } from "../ownership/arguments.js";
+} from "../../arguments/readers.ts";
+import { bounds } from "../../bounds.ts";
+import { mutationOptions } from "../../kv/option-readers.ts";
+import { acquireOptions } from "../ownership/arguments.ts";
 import type {
   ConsumeOptions,
   DeadLetterOptions,
@@ -27,7 +27,7 @@ import type {
   RedriveOptions,
   RetryOptions,
   SendOptions,
-} from "./options.js";
+} from "./options.ts";
 
 export const queueOptions = optionsOf<QueueOptions>({
   attemptsMax: positiveNumber,

@@ -1,10 +1,10 @@
 import { claimOf, deliveriesOf, interruptionsOf, type MessageLocation } from "#common/recipes/message-queues";
-import { compare } from "../../kv/compare.js";
-import type { Entry } from "../../kv/entry.js";
-import { op } from "../../kv/op.js";
-import { sequentialPath } from "../../kv/sequential-path.js";
-import { deleteFromSession, leaveQueue } from "../ownership/departure.js";
-import type { QueueClient } from "../ownership/queue-client.js";
+import { compare } from "../../kv/compare.ts";
+import type { Entry } from "../../kv/entry.ts";
+import { op } from "../../kv/op.ts";
+import { sequentialPath } from "../../kv/sequential-path.ts";
+import { deleteFromSession, leaveQueue } from "../ownership/departure.ts";
+import type { QueueClient } from "../ownership/queue-client.ts";
 
 /**
  * How many deliveries of one message may end in a shutdown without counting against `attemptsMax`. Without a

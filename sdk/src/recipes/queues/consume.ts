@@ -1,16 +1,16 @@
-import { isFinal } from "../../errors/classification.js";
-import { withUnknownOutcome } from "../../errors/error-class.js";
-import { OutcomeUnknown, OwnershipLost, type QuorateError } from "../../errors/quorate-error.js";
-import { runError, storedReason } from "../../errors/thrown-text.js";
-import { onceAborted } from "../../process/abort-listeners.js";
-import { RejectionWarning } from "../../process/rejection-warning.js";
-import { pause, RETRY_PAUSE_MS, retryTemporary } from "../../process/retry.js";
-import type { SessionSource } from "../ownership/queue-client.js";
-import { DRAIN_MS, type Run } from "../ownership/run.js";
-import { warnOfFailure } from "../ownership/run-failure.js";
-import type { OwnedWork } from "../ownership/run-while-owned.js";
-import { isRetryRequested, type Message, reportedOutcome } from "./message.js";
-import type { ConsumeFailure, ConsumeOptions } from "./options.js";
+import { isFinal } from "../../errors/classification.ts";
+import { withUnknownOutcome } from "../../errors/error-class.ts";
+import { OutcomeUnknown, OwnershipLost, type QuorateError } from "../../errors/quorate-error.ts";
+import { runError, storedReason } from "../../errors/thrown-text.ts";
+import { onceAborted } from "../../process/abort-listeners.ts";
+import { RejectionWarning } from "../../process/rejection-warning.ts";
+import { pause, RETRY_PAUSE_MS, retryTemporary } from "../../process/retry.ts";
+import type { SessionSource } from "../ownership/queue-client.ts";
+import { DRAIN_MS, type Run } from "../ownership/run.ts";
+import { warnOfFailure } from "../ownership/run-failure.ts";
+import type { OwnedWork } from "../ownership/run-while-owned.ts";
+import { isRetryRequested, type Message, reportedOutcome } from "./message.ts";
+import type { ConsumeFailure, ConsumeOptions } from "./options.ts";
 
 /** The longest time before a message is delivered again, in milliseconds. */
 const RETRY_DELAY_MAX_MS = 3_600_000;

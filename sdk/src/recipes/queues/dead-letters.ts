@@ -1,14 +1,14 @@
 import { type LetterStore, readDeadLetters, removeDeadLetters } from "#common/recipes/dead-letters";
 import type { QueuePaths } from "#common/recipes/message-queues";
-import { InvalidArgument } from "../../errors/quorate-error.js";
-import { compare } from "../../kv/compare.js";
-import type { Entry } from "../../kv/entry.js";
-import { op } from "../../kv/op.js";
-import type { MutationOptions } from "../../kv/options.js";
-import type { CallOptions } from "../../process/call-options.js";
-import { timeLeft } from "../../process/time-left.js";
-import type { MessageClient } from "./message-client.js";
-import type { DeadLetterOptions } from "./options.js";
+import { InvalidArgument } from "../../errors/quorate-error.ts";
+import { compare } from "../../kv/compare.ts";
+import type { Entry } from "../../kv/entry.ts";
+import { op } from "../../kv/op.ts";
+import type { MutationOptions } from "../../kv/options.ts";
+import type { CallOptions } from "../../process/call-options.ts";
+import { timeLeft } from "../../process/time-left.ts";
+import type { MessageClient } from "./message-client.ts";
+import type { DeadLetterOptions } from "./options.ts";
 
 /** A message that has reached the delivery limit. */
 export interface DeadLetter {

@@ -1,12 +1,12 @@
 import type { QueuePaths } from "#common/recipes/message-queues";
-import { isTemporary } from "../../errors/classification.js";
-import { inCall } from "../../errors/in-call.js";
-import { type QuorateError, QuotaExceeded } from "../../errors/quorate-error.js";
-import type { CallOptions } from "../../process/call-options.js";
-import { pause, RETRY_PAUSE_MS } from "../../process/retry.js";
-import { timeLeft } from "../../process/time-left.js";
-import { within } from "../../process/timeout.js";
-import type { SubtreeStat } from "../../space/space.js";
+import { isTemporary } from "../../errors/classification.ts";
+import { inCall } from "../../errors/in-call.ts";
+import { type QuorateError, QuotaExceeded } from "../../errors/quorate-error.ts";
+import type { CallOptions } from "../../process/call-options.ts";
+import { pause, RETRY_PAUSE_MS } from "../../process/retry.ts";
+import { timeLeft } from "../../process/time-left.ts";
+import { within } from "../../process/timeout.ts";
+import type { SubtreeStat } from "../../space/space.ts";
 
 /** The client method that measures a queue. */
 export interface MeasuringClient {

@@ -1,9 +1,9 @@
-import type { Entry } from "../../kv/entry.js";
-import type { ListOptions, MutationOptions, PutOptions } from "../../kv/options.js";
-import type { Listing, PutOutcome, TxnOutcome } from "../../kv/outcome.js";
-import type { TxnSpec } from "../../kv/txn.js";
-import type { CallOptions } from "../../process/call-options.js";
-import type { MeasuringClient } from "./length-limit.js";
+import type { Entry } from "../../kv/entry.ts";
+import type { ListOptions, MutationOptions, PutOptions } from "../../kv/options.ts";
+import type { Listing, PutOutcome, TxnOutcome } from "../../kv/outcome.ts";
+import type { TxnSpec } from "../../kv/txn.ts";
+import type { CallOptions } from "../../process/call-options.ts";
+import type { MeasuringClient } from "./length-limit.ts";
 
 /** The client methods that a message queue uses, besides the session. */
 export interface MessageClient extends MeasuringClient {

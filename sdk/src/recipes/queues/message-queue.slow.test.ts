@@ -1,16 +1,16 @@
 import { once } from "node:events";
 import { setImmediate } from "node:timers/promises";
-import { ErrorCode } from "@quorate/proto";
 import { describe, expect, it } from "vitest";
-import { eventually } from "../../../../test/eventually.js";
-import { expectWarnings } from "../../../../test/warnings.js";
-import { scriptedCluster } from "../../../test-support/scripted-cluster.js";
-import type { ScriptedNode } from "../../../test-support/scripted-node.js";
-import { steadyClock } from "../../../test-support/steady-clock.js";
-import { compare } from "../../kv/compare.js";
-import { op } from "../../kv/op.js";
-import type { Message } from "./message.js";
-import type { ConsumeFailure } from "./options.js";
+import { ErrorCode } from "#proto";
+import { eventually } from "../../../../test/eventually.ts";
+import { expectWarnings } from "../../../../test/warnings.ts";
+import { scriptedCluster } from "../../../test-support/scripted-cluster.ts";
+import type { ScriptedNode } from "../../../test-support/scripted-node.ts";
+import { steadyClock } from "../../../test-support/steady-clock.ts";
+import { compare } from "../../kv/compare.ts";
+import { op } from "../../kv/op.ts";
+import type { Message } from "./message.ts";
+import type { ConsumeFailure } from "./options.ts";
 
 steadyClock();
 

@@ -1,28 +1,28 @@
 import { QueuePaths } from "#common/recipes/message-queues";
 import { countMessages, type ListQueuePage, type QueueCount } from "#common/recipes/queue-count";
-import { bounds } from "../../bounds.js";
-import type { ClusterClock } from "../../cluster/cluster-clock.js";
-import { inCall } from "../../errors/in-call.js";
-import { op } from "../../kv/op.js";
-import type { MutationOptions } from "../../kv/options.js";
-import type { TxnOp } from "../../kv/txn.js";
-import { onceAborted } from "../../process/abort-listeners.js";
-import type { CallOptions } from "../../process/call-options.js";
-import { Deadline } from "../../process/deadline.js";
-import { Handle } from "../../process/handle.js";
-import { pause, RETRY_PAUSE_MS } from "../../process/retry.js";
-import { timeLeft } from "../../process/time-left.js";
-import type { AcquireOptions } from "../ownership/options.js";
-import type { QueueClient, SessionSource } from "../ownership/queue-client.js";
-import type { OwnedWork } from "../ownership/run-while-owned.js";
-import { whileWaiting } from "../ownership/waiting.js";
-import { queueCalls } from "./arguments.js";
-import { type Claim, countedAttempts, giveBack } from "./claim.js";
-import { type ConsumedQueue, consume, type Received } from "./consume.js";
-import { type DeadLetters, listDeadLetters, settleDeadLetters } from "./dead-letters.js";
-import { LengthLimit } from "./length-limit.js";
-import { Message } from "./message.js";
-import type { MessageClient } from "./message-client.js";
+import { bounds } from "../../bounds.ts";
+import type { ClusterClock } from "../../cluster/cluster-clock.ts";
+import { inCall } from "../../errors/in-call.ts";
+import { op } from "../../kv/op.ts";
+import type { MutationOptions } from "../../kv/options.ts";
+import type { TxnOp } from "../../kv/txn.ts";
+import { onceAborted } from "../../process/abort-listeners.ts";
+import type { CallOptions } from "../../process/call-options.ts";
+import { Deadline } from "../../process/deadline.ts";
+import { Handle } from "../../process/handle.ts";
+import { pause, RETRY_PAUSE_MS } from "../../process/retry.ts";
+import { timeLeft } from "../../process/time-left.ts";
+import type { AcquireOptions } from "../ownership/options.ts";
+import type { QueueClient, SessionSource } from "../ownership/queue-client.ts";
+import type { OwnedWork } from "../ownership/run-while-owned.ts";
+import { whileWaiting } from "../ownership/waiting.ts";
+import { queueCalls } from "./arguments.ts";
+import { type Claim, countedAttempts, giveBack } from "./claim.ts";
+import { type ConsumedQueue, consume, type Received } from "./consume.ts";
+import { type DeadLetters, listDeadLetters, settleDeadLetters } from "./dead-letters.ts";
+import { LengthLimit } from "./length-limit.ts";
+import { Message } from "./message.ts";
+import type { MessageClient } from "./message-client.ts";
 import type {
   ConsumeOptions,
   DeadLetterOptions,
@@ -30,8 +30,8 @@ import type {
   QueueOptions,
   RedriveOptions,
   SendOptions,
-} from "./options.js";
-import { Claimant } from "./receive.js";
+} from "./options.ts";
+import { Claimant } from "./receive.ts";
 
 /** The page size of `count`, in keys. It is the most that a node returns, since a page has no values. */
 const COUNT_PAGE_NODES = 10_000;

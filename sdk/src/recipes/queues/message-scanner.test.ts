@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { QueuePaths } from "#common/recipes/message-queues";
-import { sequentialPath } from "../../kv/sequential-path.js";
-import { MessageScanner } from "./message-scanner.js";
+import { sequentialPath } from "../../kv/sequential-path.ts";
+import { MessageScanner } from "./message-scanner.ts";
 
 const paths = new QueuePaths("/q");
 

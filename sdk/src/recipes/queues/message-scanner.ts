@@ -1,6 +1,6 @@
 import { type MessageLocation, messageOfClaim, type QueuePaths } from "#common/recipes/message-queues";
-import type { ClusterClock } from "../../cluster/cluster-clock.js";
-import type { QueueClient } from "../ownership/queue-client.js";
+import type { ClusterClock } from "../../cluster/cluster-clock.ts";
+import type { QueueClient } from "../ownership/queue-client.ts";
 
 /**
  * The minimum and maximum number of unclaimed messages that one scan finds, so that receivers can claim

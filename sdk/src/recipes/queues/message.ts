@@ -1,19 +1,19 @@
 import { reasonOf } from "#common/recipes/dead-letters";
 import { claimOf, type QueuePaths } from "#common/recipes/message-queues";
-import type { ClusterClock } from "../../cluster/cluster-clock.js";
-import { inCall } from "../../errors/in-call.js";
-import { Closed, OutcomeUnknown, type QuorateError, SessionExpired } from "../../errors/quorate-error.js";
-import { op } from "../../kv/op.js";
-import type { Ownership } from "../../kv/options.js";
-import type { TxnOp } from "../../kv/txn.js";
-import type { CallOptions } from "../../process/call-options.js";
-import { Handle } from "../../process/handle.js";
-import { lazyAbortController } from "../../process/lazy-abort-controller.js";
-import type { QueueClient } from "../ownership/queue-client.js";
-import { noteRelease } from "../ownership/run.js";
-import { messageCalls } from "./arguments.js";
-import { type Claim, countedAttempts, giveBack } from "./claim.js";
-import type { RetryOptions } from "./options.js";
+import type { ClusterClock } from "../../cluster/cluster-clock.ts";
+import { inCall } from "../../errors/in-call.ts";
+import { Closed, OutcomeUnknown, type QuorateError, SessionExpired } from "../../errors/quorate-error.ts";
+import { op } from "../../kv/op.ts";
+import type { Ownership } from "../../kv/options.ts";
+import type { TxnOp } from "../../kv/txn.ts";
+import type { CallOptions } from "../../process/call-options.ts";
+import { Handle } from "../../process/handle.ts";
+import { lazyAbortController } from "../../process/lazy-abort-controller.ts";
+import type { QueueClient } from "../ownership/queue-client.ts";
+import { noteRelease } from "../ownership/run.ts";
+import { messageCalls } from "./arguments.ts";
+import { type Claim, countedAttempts, giveBack } from "./claim.ts";
+import type { RetryOptions } from "./options.ts";
 
 /** A claim that is handed to a receiver. */
 interface Delivery {

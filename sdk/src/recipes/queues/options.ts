@@ -1,6 +1,6 @@
-import type { MutationOptions } from "../../kv/options.js";
-import type { CallOptions } from "../../process/call-options.js";
-import type { DrainOptions } from "../ownership/options.js";
+import type { MutationOptions } from "../../kv/options.ts";
+import type { CallOptions } from "../../process/call-options.ts";
+import type { DrainOptions } from "../ownership/options.ts";
 
 /** Options of `queue`. */
 export interface QueueOptions {

@@ -6,18 +6,18 @@ import {
   messageOfClaim,
   type QueuePaths,
 } from "#common/recipes/message-queues";
-import { bounds } from "../../bounds.js";
-import type { ClusterClock } from "../../cluster/cluster-clock.js";
-import { SessionExpired } from "../../errors/quorate-error.js";
-import { compare } from "../../kv/compare.js";
-import { op } from "../../kv/op.js";
-import { abortWith, onceAborted } from "../../process/abort-listeners.js";
-import { retryTemporary } from "../../process/retry.js";
-import { untilDeadline } from "../../process/timeout.js";
-import type { WatchEvent } from "../../watch/watch-event.js";
-import type { QueueClient } from "../ownership/queue-client.js";
-import { type Claim, giveBack } from "./claim.js";
-import { MessageScanner, type ScanContext } from "./message-scanner.js";
+import { bounds } from "../../bounds.ts";
+import type { ClusterClock } from "../../cluster/cluster-clock.ts";
+import { SessionExpired } from "../../errors/quorate-error.ts";
+import { compare } from "../../kv/compare.ts";
+import { op } from "../../kv/op.ts";
+import { abortWith, onceAborted } from "../../process/abort-listeners.ts";
+import { retryTemporary } from "../../process/retry.ts";
+import { untilDeadline } from "../../process/timeout.ts";
+import type { WatchEvent } from "../../watch/watch-event.ts";
+import type { QueueClient } from "../ownership/queue-client.ts";
+import { type Claim, giveBack } from "./claim.ts";
+import { MessageScanner, type ScanContext } from "./message-scanner.ts";
 
 /**
  * Cap on the count of consecutive races lost to other clients. The higher the count, the further down the

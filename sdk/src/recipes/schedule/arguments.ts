@@ -1,9 +1,9 @@
-import { BadArgument } from "../../arguments/bad-argument.js";
-import { optionsOf } from "../../arguments/option-reader.js";
-import { durationOrInfinity, durationOrZero, nonEmptyText } from "../../arguments/readers.js";
-import { runOptions } from "../ownership/arguments.js";
-import { CronSchedule } from "./cron-schedule.js";
-import type { CronOptions } from "./options.js";
+import { BadArgument } from "../../arguments/bad-argument.ts";
+import { optionsOf } from "../../arguments/option-reader.ts";
+import { durationOrInfinity, durationOrZero, nonEmptyText } from "../../arguments/readers.ts";
+import { runOptions } from "../ownership/arguments.ts";
+import { CronSchedule } from "./cron-schedule.ts";
+import type { CronOptions } from "./options.ts";
 
 /** Validates a cron pattern: five fields, or six with seconds first. */
 export function cronPattern(value: unknown): string {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { CronSchedule } from "./cron-schedule.js";
+import { CronSchedule } from "./cron-schedule.ts";
 
 // In Berlin, the clocks change at 01:00 UTC: from 02:00 to 03:00 in spring, and from 03:00 to 02:00 in autumn.
 const days = { spring: "2036-03-30", autumn: "2036-10-26" };

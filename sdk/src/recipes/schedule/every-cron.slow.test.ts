@@ -1,12 +1,12 @@
 import { hostname } from "node:os";
-import { ErrorCode } from "@quorate/proto";
 import { describe, expect, it, vi } from "vitest";
-import { eventually } from "../../../../test/eventually.js";
-import { scriptedCluster } from "../../../test-support/scripted-cluster.js";
-import { steadyClock } from "../../../test-support/steady-clock.js";
-import type { Quorate } from "../../client/quorate.js";
-import { CronSchedule } from "./cron-schedule.js";
-import type { CronRun } from "./every-cron.js";
+import { ErrorCode } from "#proto";
+import { eventually } from "../../../../test/eventually.ts";
+import { scriptedCluster } from "../../../test-support/scripted-cluster.ts";
+import { steadyClock } from "../../../test-support/steady-clock.ts";
+import type { Quorate } from "../../client/quorate.ts";
+import { CronSchedule } from "./cron-schedule.ts";
+import type { CronRun } from "./every-cron.ts";
 
 steadyClock();
 

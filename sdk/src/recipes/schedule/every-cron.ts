@@ -1,26 +1,26 @@
 import { type JobRun, jobRequestPath } from "#common/recipes/job-record";
-import { bounds } from "../../bounds.js";
-import { runError, storedReason } from "../../errors/thrown-text.js";
-import type { Ownership } from "../../kv/options.js";
-import type { ClientInfo } from "../../options/client-info.js";
-import { abortWith } from "../../process/abort-listeners.js";
-import { RejectionWarning } from "../../process/rejection-warning.js";
-import { pauseUnlessAborted } from "../../process/retry.js";
-import { warn } from "../../process/warning.js";
-import { type ConditionClient, untilHolds } from "../barriers/until.js";
-import { Lock } from "../locks/lock.js";
-import { Held } from "../ownership/held.js";
-import { HoldExceeded } from "../ownership/hold-limit.js";
-import { beginHold } from "../ownership/hold-observer.js";
-import type { AcquireOptions } from "../ownership/options.js";
-import type { SessionClient, SessionSource } from "../ownership/queue-client.js";
-import { DRAIN_MS, isLost, type Run } from "../ownership/run.js";
-import { warnOfFailure } from "../ownership/run-failure.js";
-import { runWhileOwned } from "../ownership/run-while-owned.js";
-import type { CronSchedule } from "./cron-schedule.js";
-import { JobKeys, type JobKeysParts, type JobStore } from "./job-keys.js";
-import { type JobSuccess, jobSuccesses } from "./job-successes.js";
-import type { CronOptions } from "./options.js";
+import { bounds } from "../../bounds.ts";
+import { runError, storedReason } from "../../errors/thrown-text.ts";
+import type { Ownership } from "../../kv/options.ts";
+import type { ClientInfo } from "../../options/client-info.ts";
+import { abortWith } from "../../process/abort-listeners.ts";
+import { RejectionWarning } from "../../process/rejection-warning.ts";
+import { pauseUnlessAborted } from "../../process/retry.ts";
+import { warn } from "../../process/warning.ts";
+import { type ConditionClient, untilHolds } from "../barriers/until.ts";
+import { Lock } from "../locks/lock.ts";
+import { Held } from "../ownership/held.ts";
+import { HoldExceeded } from "../ownership/hold-limit.ts";
+import { beginHold } from "../ownership/hold-observer.ts";
+import type { AcquireOptions } from "../ownership/options.ts";
+import type { SessionClient, SessionSource } from "../ownership/queue-client.ts";
+import { DRAIN_MS, isLost, type Run } from "../ownership/run.ts";
+import { warnOfFailure } from "../ownership/run-failure.ts";
+import { runWhileOwned } from "../ownership/run-while-owned.ts";
+import type { CronSchedule } from "./cron-schedule.ts";
+import { JobKeys, type JobKeysParts, type JobStore } from "./job-keys.ts";
+import { type JobSuccess, jobSuccesses } from "./job-successes.ts";
+import type { CronOptions } from "./options.ts";
 
 /**
  * Maximum expected clock skew between machines, in milliseconds. A run recorded further in the future

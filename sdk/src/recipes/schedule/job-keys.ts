@@ -8,21 +8,21 @@ import {
   withoutUnfinishedRun,
   withRun,
 } from "#common/recipes/job-record";
-import { isFinal } from "../../errors/classification.js";
-import { Fenced, QuotaExceeded } from "../../errors/quorate-error.js";
-import { compare } from "../../kv/compare.js";
-import type { Entry } from "../../kv/entry.js";
-import { op } from "../../kv/op.js";
-import type { Ownership } from "../../kv/options.js";
-import type { TxnOutcome } from "../../kv/outcome.js";
-import type { TxnSpec } from "../../kv/txn.js";
-import { untilAborted } from "../../process/abort-listeners.js";
-import type { CallOptions } from "../../process/call-options.js";
-import type { RejectionWarning } from "../../process/rejection-warning.js";
-import { pause, RETRY_PAUSE_MS, retryTemporary } from "../../process/retry.js";
-import { warn } from "../../process/warning.js";
-import type { CronSchedule } from "./cron-schedule.js";
-import { hasSchedule, planTakeover, type Takeover } from "./takeover.js";
+import { isFinal } from "../../errors/classification.ts";
+import { Fenced, QuotaExceeded } from "../../errors/quorate-error.ts";
+import { compare } from "../../kv/compare.ts";
+import type { Entry } from "../../kv/entry.ts";
+import { op } from "../../kv/op.ts";
+import type { Ownership } from "../../kv/options.ts";
+import type { TxnOutcome } from "../../kv/outcome.ts";
+import type { TxnSpec } from "../../kv/txn.ts";
+import { untilAborted } from "../../process/abort-listeners.ts";
+import type { CallOptions } from "../../process/call-options.ts";
+import type { RejectionWarning } from "../../process/rejection-warning.ts";
+import { pause, RETRY_PAUSE_MS, retryTemporary } from "../../process/retry.ts";
+import { warn } from "../../process/warning.ts";
+import type { CronSchedule } from "./cron-schedule.ts";
+import { hasSchedule, planTakeover, type Takeover } from "./takeover.ts";
 
 /** The calls that read and write the keys of a job. */
 export interface JobStore {

@@ -1,4 +1,4 @@
-import { processWide } from "../../process/process-wide.js";
+import { processWide } from "../../process/process-wide.ts";
 
 /** The last success of a job, as far as one call of `everyCron` knows. */
 export interface JobSuccess {

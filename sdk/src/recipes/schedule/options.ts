@@ -1,4 +1,4 @@
-import type { DrainOptions, RunListeners } from "../ownership/options.js";
+import type { DrainOptions, RunListeners } from "../ownership/options.ts";
 
 /** Options of `everyCron`. */
 export interface CronOptions extends DrainOptions, RunListeners {

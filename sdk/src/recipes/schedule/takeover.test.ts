@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { CronSchedule } from "./cron-schedule.js";
-import { planTakeover } from "./takeover.js";
+import { CronSchedule } from "./cron-schedule.ts";
+import { planTakeover } from "./takeover.ts";
 
 const at = (time) => new Date(`2026-03-0${time}Z`);
 const ran = at("1T03:00");

@@ -1,5 +1,5 @@
 import type { JobRecord } from "#common/recipes/job-record";
-import { CronSchedule } from "./cron-schedule.js";
+import { CronSchedule } from "./cron-schedule.ts";
 
 /** How many past times are compared. Two schedules that differ that often have next to nothing in common. */
 const COMPARED_TIMES_MAX = 100;

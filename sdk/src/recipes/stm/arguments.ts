@@ -1,10 +1,10 @@
-import { argument, call, options } from "../../arguments/call.js";
-import { optionsOf } from "../../arguments/option-reader.js";
-import { callOptions, path, value } from "../../arguments/parameters.js";
-import { positiveNumber } from "../../arguments/readers.js";
-import { lifetime, notInTxn, withOneLease } from "../../kv/option-readers.js";
-import { txnOp } from "../../kv/txn-reader.js";
-import type { IdOptions, TransactionPutOptions } from "./options.js";
+import { argument, call, options } from "../../arguments/call.ts";
+import { optionsOf } from "../../arguments/option-reader.ts";
+import { callOptions, path, value } from "../../arguments/parameters.ts";
+import { positiveNumber } from "../../arguments/readers.ts";
+import { lifetime, notInTxn, withOneLease } from "../../kv/option-readers.ts";
+import { txnOp } from "../../kv/txn-reader.ts";
+import type { IdOptions, TransactionPutOptions } from "./options.ts";
 
 export const idOptions = optionsOf<IdOptions>({ block: positiveNumber });
 const transactionPutOptions = withOneLease(optionsOf<TransactionPutOptions>(lifetime, notInTxn));

@@ -1,9 +1,9 @@
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { scriptedCluster } from "../../../test-support/scripted-cluster.js";
-import type { ScriptedNode } from "../../../test-support/scripted-node.js";
-import { steadyClock } from "../../../test-support/steady-clock.js";
-import { connect } from "../../client/connect.js";
-import type { Quorate } from "../../client/quorate.js";
+import { scriptedCluster } from "../../../test-support/scripted-cluster.ts";
+import type { ScriptedNode } from "../../../test-support/scripted-node.ts";
+import { steadyClock } from "../../../test-support/steady-clock.ts";
+import { connect } from "../../client/connect.ts";
+import type { Quorate } from "../../client/quorate.ts";
 
 steadyClock();
 

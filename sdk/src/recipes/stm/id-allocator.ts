@@ -1,14 +1,14 @@
 import { idsRecordPath, parseCounter } from "#common/recipes/recipe-state";
-import { inCall } from "../../errors/in-call.js";
-import { DeadlineExceeded, InvalidArgument, OutcomeUnknown, TooLarge } from "../../errors/quorate-error.js";
-import type { CallOptions } from "../../process/call-options.js";
-import { Handle } from "../../process/handle.js";
-import { within } from "../../process/timeout.js";
-import { idAllocatorCalls } from "./arguments.js";
-import { type IdsRecord, parseIdsRecord } from "./ids-record.js";
-import type { IdOptions } from "./options.js";
-import { transact } from "./transact.js";
-import type { Transaction, TransactionClient } from "./transaction.js";
+import { inCall } from "../../errors/in-call.ts";
+import { DeadlineExceeded, InvalidArgument, OutcomeUnknown, TooLarge } from "../../errors/quorate-error.ts";
+import type { CallOptions } from "../../process/call-options.ts";
+import { Handle } from "../../process/handle.ts";
+import { within } from "../../process/timeout.ts";
+import { idAllocatorCalls } from "./arguments.ts";
+import { type IdsRecord, parseIdsRecord } from "./ids-record.ts";
+import type { IdOptions } from "./options.ts";
+import { transact } from "./transact.ts";
+import type { Transaction, TransactionClient } from "./transaction.ts";
 
 /** The fewest blocks that are skipped after a restore: as many as the revisions that it skips by default. */
 const SKIPPED_BLOCKS_MIN = 1_000_000_000;

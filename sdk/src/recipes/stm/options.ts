@@ -1,4 +1,4 @@
-import type { PutFields } from "../../kv/options.js";
+import type { PutFields } from "../../kv/options.ts";
 
 /** Options of `ids`. */
 export interface IdOptions {

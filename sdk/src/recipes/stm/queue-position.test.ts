@@ -1,9 +1,9 @@
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { compare } from "../../kv/compare.js";
-import { op } from "../../kv/op.js";
-import { QueuePosition } from "./queue-position.js";
-import { TransactionDeadline } from "./transaction-deadline.js";
-import { TransactionQueues } from "./transaction-queues.js";
+import { compare } from "../../kv/compare.ts";
+import { op } from "../../kv/op.ts";
+import { QueuePosition } from "./queue-position.ts";
+import { TransactionDeadline } from "./transaction-deadline.ts";
+import { TransactionQueues } from "./transaction-queues.ts";
 
 const { signal: stop } = new AbortController();
 let queues: TransactionQueues;

@@ -1,10 +1,10 @@
-import { duration } from "../../errors/duration.js";
-import { DeadlineExceeded } from "../../errors/quorate-error.js";
-import type { TxnSpec } from "../../kv/txn.js";
-import { untilDeadline } from "../../process/timeout.js";
-import type { Snapshot } from "./snapshot.js";
-import type { TransactionDeadline } from "./transaction-deadline.js";
-import type { PreviousTxnState, QueueSlot, TransactionQueues } from "./transaction-queues.js";
+import { duration } from "../../errors/duration.ts";
+import { DeadlineExceeded } from "../../errors/quorate-error.ts";
+import type { TxnSpec } from "../../kv/txn.ts";
+import { untilDeadline } from "../../process/timeout.ts";
+import type { Snapshot } from "./snapshot.ts";
+import type { TransactionDeadline } from "./transaction-deadline.ts";
+import type { PreviousTxnState, QueueSlot, TransactionQueues } from "./transaction-queues.ts";
 
 /**
  * A transaction with this many operations does not prefetch for the next one. The cluster allows 128,

@@ -1,6 +1,6 @@
-import type { Entry } from "../../kv/entry.js";
-import type { TxnOutcome } from "../../kv/outcome.js";
-import type { TxnSpec } from "../../kv/txn.js";
+import type { Entry } from "../../kv/entry.ts";
+import type { TxnOutcome } from "../../kv/outcome.ts";
+import type { TxnSpec } from "../../kv/txn.ts";
 
 /** The entries that have been read at one revision. */
 export interface Snapshot {

@@ -1,13 +1,13 @@
-import { ErrorCode } from "@quorate/proto";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
-import { scriptedCluster } from "../../../test-support/scripted-cluster.js";
-import type { ScriptedNode } from "../../../test-support/scripted-node.js";
-import { steadyClock } from "../../../test-support/steady-clock.js";
-import { bounds } from "../../bounds.js";
-import { connect } from "../../client/connect.js";
-import type { Quorate } from "../../client/quorate.js";
-import type { Transaction } from "./transaction.js";
-import { TransactionQueues } from "./transaction-queues.js";
+import { ErrorCode } from "#proto";
+import { scriptedCluster } from "../../../test-support/scripted-cluster.ts";
+import type { ScriptedNode } from "../../../test-support/scripted-node.ts";
+import { steadyClock } from "../../../test-support/steady-clock.ts";
+import { bounds } from "../../bounds.ts";
+import { connect } from "../../client/connect.ts";
+import type { Quorate } from "../../client/quorate.ts";
+import type { Transaction } from "./transaction.ts";
+import { TransactionQueues } from "./transaction-queues.ts";
 
 steadyClock();
 

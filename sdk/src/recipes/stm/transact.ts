@@ -1,20 +1,20 @@
-import { bounds } from "../../bounds.js";
-import { duration } from "../../errors/duration.js";
-import { Cancelled, Closed, DeadlineExceeded } from "../../errors/quorate-error.js";
-import { waitTimeout } from "../../errors/wait-timeout.js";
-import { CompareFailed } from "../../kv/compare-failed.js";
-import { op } from "../../kv/op.js";
-import type { MutationOptions } from "../../kv/options.js";
-import { onceAborted } from "../../process/abort-listeners.js";
-import type { CallOptions } from "../../process/call-options.js";
-import { pause } from "../../process/retry.js";
-import { untilDeadline } from "../../process/timeout.js";
-import { enclosingMarkers, runMarked } from "../../process/work-context.js";
-import { QueuePosition } from "./queue-position.js";
-import { lastRead, type Snapshot, snapshotOf } from "./snapshot.js";
-import { changedKey, Transaction, type TransactionClient } from "./transaction.js";
-import { TransactionDeadline } from "./transaction-deadline.js";
-import { TransactionQueues } from "./transaction-queues.js";
+import { bounds } from "../../bounds.ts";
+import { duration } from "../../errors/duration.ts";
+import { Cancelled, Closed, DeadlineExceeded } from "../../errors/quorate-error.ts";
+import { waitTimeout } from "../../errors/wait-timeout.ts";
+import { CompareFailed } from "../../kv/compare-failed.ts";
+import { op } from "../../kv/op.ts";
+import type { MutationOptions } from "../../kv/options.ts";
+import { onceAborted } from "../../process/abort-listeners.ts";
+import type { CallOptions } from "../../process/call-options.ts";
+import { pause } from "../../process/retry.ts";
+import { untilDeadline } from "../../process/timeout.ts";
+import { enclosingMarkers, runMarked } from "../../process/work-context.ts";
+import { QueuePosition } from "./queue-position.ts";
+import { lastRead, type Snapshot, snapshotOf } from "./snapshot.ts";
+import { changedKey, Transaction, type TransactionClient } from "./transaction.ts";
+import { TransactionDeadline } from "./transaction-deadline.ts";
+import { TransactionQueues } from "./transaction-queues.ts";
 
 /**
  * The function of a transaction. It may be called several times, and only the writes of the last call are

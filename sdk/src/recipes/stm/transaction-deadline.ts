@@ -1,4 +1,4 @@
-import { Deadline } from "../../process/deadline.js";
+import { Deadline } from "../../process/deadline.ts";
 
 /**
  * The deadline of a transaction. An explicit timeout covers the whole call. Otherwise the client's default

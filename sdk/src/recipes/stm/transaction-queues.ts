@@ -1,4 +1,4 @@
-import type { Snapshot } from "./snapshot.js";
+import type { Snapshot } from "./snapshot.ts";
 
 /**
  * The longest time that a transaction may block others, in milliseconds. Its function may be waiting for one

@@ -1,16 +1,16 @@
-import { started } from "../../errors/attempt.js";
-import { Closed, Compacted } from "../../errors/quorate-error.js";
-import { compare } from "../../kv/compare.js";
-import { Entry } from "../../kv/entry.js";
-import { op } from "../../kv/op.js";
-import type { MutationOptions, NotInTxn, ReadOptions } from "../../kv/options.js";
-import type { GetOutcome, TxnOutcome } from "../../kv/outcome.js";
-import { putOperation, type TxnOp, type TxnSpec } from "../../kv/txn.js";
-import { Handle } from "../../process/handle.js";
-import { transactionCalls } from "./arguments.js";
-import type { TransactionPutOptions } from "./options.js";
-import type { Snapshot } from "./snapshot.js";
-import type { TransactionQueues } from "./transaction-queues.js";
+import { started } from "../../errors/attempt.ts";
+import { Closed, Compacted } from "../../errors/quorate-error.ts";
+import { compare } from "../../kv/compare.ts";
+import { Entry } from "../../kv/entry.ts";
+import { op } from "../../kv/op.ts";
+import type { MutationOptions, NotInTxn, ReadOptions } from "../../kv/options.ts";
+import type { GetOutcome, TxnOutcome } from "../../kv/outcome.ts";
+import { putOperation, type TxnOp, type TxnSpec } from "../../kv/txn.ts";
+import { Handle } from "../../process/handle.ts";
+import { transactionCalls } from "./arguments.ts";
+import type { TransactionPutOptions } from "./options.ts";
+import type { Snapshot } from "./snapshot.ts";
+import type { TransactionQueues } from "./transaction-queues.ts";
 
 /** The client methods that a transaction uses. */
 export interface TransactionClient {

@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
-import { eventually, sleep } from "../../../../test/eventually.js";
-import { collectWarnings, expectWarnings } from "../../../../test/warnings.js";
-import { scriptedCluster } from "../../../test-support/scripted-cluster.js";
-import { steadyClock } from "../../../test-support/steady-clock.js";
-import { nameOfSegment, segmentOfName } from "./web-lock-names.js";
+import { eventually, sleep } from "../../../../test/eventually.ts";
+import { collectWarnings, expectWarnings } from "../../../../test/warnings.ts";
+import { scriptedCluster } from "../../../test-support/scripted-cluster.ts";
+import { steadyClock } from "../../../test-support/steady-clock.ts";
+import { nameOfSegment, segmentOfName } from "./web-lock-names.ts";
 
 steadyClock();
 

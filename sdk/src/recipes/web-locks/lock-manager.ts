@@ -1,17 +1,17 @@
 import { allContenders } from "#common/recipes/lock-contenders";
-import type { Entry } from "../../kv/entry.js";
-import { runWithoutLock } from "../../kv/missing-lock.js";
-import type { CallOptions } from "../../process/call-options.js";
-import { within } from "../../process/timeout.js";
-import { Contender } from "../ownership/contender.js";
-import { Held } from "../ownership/held.js";
-import { Taken } from "../ownership/queue.js";
-import type { QueueClient } from "../ownership/queue-client.js";
-import type { QueueListeners } from "../ownership/queue-wait.js";
-import type { RunningWork } from "../ownership/running-work.js";
-import { runCallback } from "./web-lock-callback.js";
-import { nameOfSegment, segmentOfName } from "./web-lock-names.js";
-import { notSupported, readRequest, type WebLockMode, type WebLockOptions } from "./web-lock-request.js";
+import type { Entry } from "../../kv/entry.ts";
+import { runWithoutLock } from "../../kv/missing-lock.ts";
+import type { CallOptions } from "../../process/call-options.ts";
+import { within } from "../../process/timeout.ts";
+import { Contender } from "../ownership/contender.ts";
+import { Held } from "../ownership/held.ts";
+import { Taken } from "../ownership/queue.ts";
+import type { QueueClient } from "../ownership/queue-client.ts";
+import type { QueueListeners } from "../ownership/queue-wait.ts";
+import type { RunningWork } from "../ownership/running-work.ts";
+import { runCallback } from "./web-lock-callback.ts";
+import { nameOfSegment, segmentOfName } from "./web-lock-names.ts";
+import { notSupported, readRequest, type WebLockMode, type WebLockOptions } from "./web-lock-request.ts";
 
 /** The longest key, in bytes of UTF-8. A path has 1,024, and an entry with a release request adds 31. */
 const KEY_BYTES_MAX = 993;

@@ -1,13 +1,13 @@
 import { queueAt } from "#common/recipes/lock-queues";
-import { duration } from "../../errors/duration.js";
-import { withUnknownOutcome } from "../../errors/error-class.js";
-import { onAbort } from "../../process/abort-listeners.js";
-import { warn } from "../../process/warning.js";
-import { Lock } from "../locks/lock.js";
-import { runOnce } from "../locks/with-lock.js";
-import type { Contender } from "../ownership/contender.js";
-import { isLost } from "../ownership/run.js";
-import type { RunningWork } from "../ownership/running-work.js";
+import { duration } from "../../errors/duration.ts";
+import { withUnknownOutcome } from "../../errors/error-class.ts";
+import { onAbort } from "../../process/abort-listeners.ts";
+import { warn } from "../../process/warning.ts";
+import { Lock } from "../locks/lock.ts";
+import { runOnce } from "../locks/with-lock.ts";
+import type { Contender } from "../ownership/contender.ts";
+import { isLost } from "../ownership/run.ts";
+import type { RunningWork } from "../ownership/running-work.ts";
 
 /**
  * How long a callback may outlast its lock without a warning, in milliseconds. It exceeds the default

@@ -1,5 +1,5 @@
-import { propertyOf } from "../../errors/property.js";
-import { lockOptions } from "../ownership/arguments.js";
+import { propertyOf } from "../../errors/property.ts";
+import { lockOptions } from "../ownership/arguments.ts";
 
 /** Whether a lock excludes all other holders, or only exclusive ones. */
 export type WebLockMode = "exclusive" | "shared";

@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
-import { StateReader } from "../../operations/state-reader.js";
-import type { StateMachine } from "../../state-machine/index.js";
-import { acquisitions } from "./acquisitions.js";
-import { fakeReader } from "./reader.test-support.js";
+import { StateReader } from "../../operations/state-reader.ts";
+import type { StateMachine } from "../../state-machine/index.ts";
+import { acquisitions } from "./acquisitions.ts";
+import { fakeReader } from "./reader.test-support.ts";
 
 const place = (revision: number): string => `/lock/${String(revision).padStart(16, "0")}`;
 

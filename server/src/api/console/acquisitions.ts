@@ -1,11 +1,11 @@
 import type { JsonObject } from "@bufbuild/protobuf";
-import { eachLimited } from "@quorate/common/recipes/each-limited";
-import { acquisitionOf, type ListQueue } from "@quorate/common/recipes/lock-holders";
-import { parseSequentialPath } from "@quorate/common/recipes/lock-queues";
-import type { StateReader } from "../../operations/state-reader.js";
-import type { Reader } from "./console-client.js";
-import { textIn } from "./json-request.js";
-import { queuedEntry } from "./locks.js";
+import { eachLimited } from "#common/recipes/each-limited";
+import { acquisitionOf, type ListQueue } from "#common/recipes/lock-holders";
+import { parseSequentialPath } from "#common/recipes/lock-queues";
+import type { StateReader } from "../../operations/state-reader.ts";
+import type { Reader } from "./console-client.ts";
+import { textIn } from "./json-request.ts";
+import { queuedEntry } from "./locks.ts";
 
 /** Maximum holders per response. Each takes up to about thirty short reads. */
 const HOLDERS_MAX = 200;

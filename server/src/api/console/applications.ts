@@ -1,9 +1,9 @@
 import { create, type JsonObject } from "@bufbuild/protobuf";
-import { parseObject } from "@quorate/common/json";
-import { ClusterService, InspectRequestSchema } from "@quorate/proto";
-import type { MemberQuery } from "../native/cluster/member-query.js";
-import type { Reader } from "./console-client.js";
-import { textIn } from "./json-request.js";
+import { parseObject } from "#common/json";
+import { ClusterService, InspectRequestSchema } from "#proto";
+import type { MemberQuery } from "../native/cluster/member-query.ts";
+import type { Reader } from "./console-client.ts";
+import { textIn } from "./json-request.ts";
 
 /**
  * Returns the applications that made the latest changes of a key or subtree, by revision, as far as the members'

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { JsonObject } from "@bufbuild/protobuf";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { auditRecords } from "./audit-records.js";
+import { auditRecords } from "./audit-records.ts";
 
 let folder: string;
 let log: string;

@@ -1,6 +1,6 @@
 import type { JsonObject } from "@bufbuild/protobuf";
-import { searchAuditLog } from "../native/cluster/audit-search.js";
-import { objectIn, textIn } from "./json-request.js";
+import { searchAuditLog } from "../native/cluster/audit-search.ts";
+import { objectIn, textIn } from "./json-request.ts";
 
 /** Returns a page of this node's audit records, newest first, whose named fields contain the given texts. */
 export async function auditRecords(

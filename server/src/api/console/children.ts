@@ -1,7 +1,7 @@
 import type { JsonObject } from "@bufbuild/protobuf";
-import { walkPathlessKeys, wholeStore } from "@quorate/common/pathless-keys";
-import type { Listed, ListedPath, ListOptions, Reader } from "./console-client.js";
-import { numberIn, textIn } from "./json-request.js";
+import { walkPathlessKeys, wholeStore } from "#common/pathless-keys";
+import type { Listed, ListedPath, ListOptions, Reader } from "./console-client.ts";
+import { numberIn, textIn } from "./json-request.ts";
 
 /** Maximum number of children per response. */
 const CHILDREN_MAX = 1_000;

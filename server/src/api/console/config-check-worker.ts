@@ -1,7 +1,7 @@
 // The entry point of the thread in which config-check.ts validates a configuration.
 import { parentPort, workerData } from "node:worker_threads";
-import { compileSchema, formatIssue } from "@quorate/common/recipes/config-schema";
-import type { ConfigCheck } from "./config-check.js";
+import { compileSchema, formatIssue } from "#common/recipes/config-schema";
+import type { ConfigCheck } from "./config-check.ts";
 
 async function problemsOf({ schema, documents, replacedFlags }: ConfigCheck): Promise<string[]> {
   const problems: string[] = [];
@@ -14,7 +14,7 @@ async function problemsOf({ schema, documents, replacedFlags }: ConfigCheck): Pr
     }
   }
   if (replacedFlags !== undefined) {
-    const { flagsProblem, hasValidFlags } = await import("@quorate/common/recipes/flag-rules");
+    const { flagsProblem, hasValidFlags } = await import("#common/recipes/flag-rules");
     const problem = hasValidFlags(replacedFlags) ? flagsProblem(documents.flags) : undefined;
     if (problem !== undefined) problems.push(`flags: ${problem}`);
   }

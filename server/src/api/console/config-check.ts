@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { Worker } from "node:worker_threads";
-import { RequestError } from "../../operations/errors.js";
+import { RequestError } from "../../operations/errors.ts";
 
 /** Time limit (milliseconds) and heap limit (megabytes) for one validation. */
 const CHECK_MS_MAX = 10_000;

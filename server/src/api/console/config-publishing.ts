@@ -1,6 +1,6 @@
 import type { JsonObject, JsonValue } from "@bufbuild/protobuf";
-import { parseJson } from "@quorate/common/json";
-import { nameOf } from "@quorate/common/key-paths";
+import { parseJson } from "#common/json";
+import { nameOf } from "#common/key-paths";
 import {
   type Change,
   type ConfigTransaction,
@@ -8,20 +8,20 @@ import {
   rollbackChange,
   schemaChange,
   valuesAfter,
-} from "@quorate/common/recipes/config-publication";
-import { parseEdited } from "@quorate/common/recipes/config-rules";
-import { readStoredState, type StoredState } from "@quorate/common/recipes/config-state";
+} from "#common/recipes/config-publication";
+import { parseEdited } from "#common/recipes/config-rules";
+import { readStoredState, type StoredState } from "#common/recipes/config-state";
 import {
   type ConfigEntry,
   ConfigPaths,
   configBounds,
   documentNamePattern,
-} from "@quorate/common/recipes/configurations";
-import { KVService } from "@quorate/proto";
-import { RequestError } from "../../operations/errors.js";
-import { checkConfig } from "./config-check.js";
-import { type Reader, valueText } from "./console-client.js";
-import { numberIn, objectIn, textIn } from "./json-request.js";
+} from "#common/recipes/configurations";
+import { KVService } from "#proto";
+import { RequestError } from "../../operations/errors.ts";
+import { checkConfig } from "./config-check.ts";
+import { type Reader, valueText } from "./console-client.ts";
+import { numberIn, objectIn, textIn } from "./json-request.ts";
 
 /**
  * Maximum keys to read from a configuration's directory and from its versions: twice the permitted number.

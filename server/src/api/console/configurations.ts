@@ -4,14 +4,14 @@ import {
   configDirectories,
   configDirectoryOf,
   configOfKey,
-} from "@quorate/common/recipes/configurations";
-import { RequestError } from "../../operations/errors.js";
-import { keyOf } from "../../operations/path.js";
-import { keyRange, listRange } from "../../operations/ranges.js";
-import type { StateReader } from "../../operations/state-reader.js";
-import type { Range } from "../../state-machine/index.js";
-import { entryJson } from "./console-client.js";
-import type { Finder } from "./finder.js";
+} from "#common/recipes/configurations";
+import { RequestError } from "../../operations/errors.ts";
+import { keyOf } from "../../operations/path.ts";
+import { keyRange, listRange } from "../../operations/ranges.ts";
+import type { StateReader } from "../../operations/state-reader.ts";
+import type { Range } from "../../state-machine/index.ts";
+import { entryJson } from "./console-client.ts";
+import type { Finder } from "./finder.ts";
 
 /** Maximum number of paths per request to {@link configurationsOf}. Each takes two lookups. */
 const PATHS_MAX = 200;

@@ -9,25 +9,25 @@ import {
   type MessageShape,
   toJson,
 } from "@bufbuild/protobuf";
-import { Consistency, codecOf, EntrySchema, ListRequestSchema } from "@quorate/proto";
-import { asBuffer, valueToBytes } from "../../codec/bytes.js";
-import { type Caller, nobody } from "../../operations/auth/callers.js";
-import type { Credentials } from "../../operations/auth/credentials.js";
-import type { Guard } from "../../operations/auth/guard.js";
-import { type Call, local, operationCalls } from "../../operations/calls.js";
-import { errorOf, outcomeOf, problemOf } from "../../operations/errors.js";
-import { unlimited } from "../../operations/limits/limiters.js";
-import type { Operations, SubtreeSpace } from "../../operations/operations.js";
-import { RequestClient } from "../../operations/origin.js";
-import { directoryKeyOf, keyOf, pathOf } from "../../operations/path.js";
-import { keyRange } from "../../operations/ranges.js";
-import type { Entry, Range, RangeResult } from "../../state-machine/index.js";
-import { calls } from "../native/calls.js";
-import type { Method, UnaryCall } from "../native/method.js";
-import { toList } from "../native/requests.js";
-import { toEntry } from "../native/responses/responses.js";
-import { objectIn } from "./json-request.js";
-import type { Retry } from "./pacing.js";
+import { Consistency, codecOf, EntrySchema, ListRequestSchema } from "#proto";
+import { asBuffer, valueToBytes } from "../../codec/bytes.ts";
+import { type Caller, nobody } from "../../operations/auth/callers.ts";
+import type { Credentials } from "../../operations/auth/credentials.ts";
+import type { Guard } from "../../operations/auth/guard.ts";
+import { type Call, local, operationCalls } from "../../operations/calls.ts";
+import { errorOf, outcomeOf, problemOf } from "../../operations/errors.ts";
+import { unlimited } from "../../operations/limits/limiters.ts";
+import type { Operations, SubtreeSpace } from "../../operations/operations.ts";
+import { RequestClient } from "../../operations/origin.ts";
+import { directoryKeyOf, keyOf, pathOf } from "../../operations/path.ts";
+import { keyRange } from "../../operations/ranges.ts";
+import type { Entry, Range, RangeResult } from "../../state-machine/index.ts";
+import { calls } from "../native/calls.ts";
+import type { Method, UnaryCall } from "../native/method.ts";
+import { toList } from "../native/requests.ts";
+import { toEntry } from "../native/responses/responses.ts";
+import { objectIn } from "./json-request.ts";
+import type { Retry } from "./pacing.ts";
 
 /** The credentials and address of a console request. */
 export interface ConsoleCaller extends Credentials {

@@ -1,6 +1,6 @@
 import type { IncomingMessage } from "node:http";
 import { expect, it } from "vitest";
-import { TokenCookie } from "./cookie.js";
+import { TokenCookie } from "./cookie.ts";
 
 const cookie = new TokenCookie(7);
 const from = (headers: object, socket = {}): IncomingMessage =>

@@ -1,5 +1,5 @@
 import type { IncomingMessage } from "node:http";
-import { RequestError } from "../../operations/errors.js";
+import { RequestError } from "../../operations/errors.ts";
 
 /**
  * Browsers drop cookies over 4,096 bytes and external tokens may be longer, so a token is split across

@@ -1,10 +1,10 @@
 import type { JsonObject } from "@bufbuild/protobuf";
-import { type Deletion, DeletionFinder } from "@quorate/common/deletions";
-import type { Operations } from "../../operations/operations.js";
-import { keyOf, pathOf } from "../../operations/path.js";
-import { timeOfChange } from "../../state-machine/index.js";
-import type { Reader } from "./console-client.js";
-import { textIn } from "./json-request.js";
+import { type Deletion, DeletionFinder } from "#common/deletions";
+import type { Operations } from "../../operations/operations.ts";
+import { keyOf, pathOf } from "../../operations/path.ts";
+import { timeOfChange } from "../../state-machine/index.ts";
+import type { Reader } from "./console-client.ts";
+import { textIn } from "./json-request.ts";
 
 /** Maximum revisions to search. Reading the whole history of a large store takes minutes. */
 const LOOK_BACK = 200_000;

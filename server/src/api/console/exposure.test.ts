@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { exposesKeys } from "./exposure.js";
+import { exposesKeys } from "./exposure.ts";
 
 const anywhere = { host: "0.0.0.0" };
 const open = {

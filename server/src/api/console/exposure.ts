@@ -1,5 +1,5 @@
-import { isLoopbackHost } from "@quorate/common/loopback";
-import type { GuardSettings } from "./guard.js";
+import { isLoopbackHost } from "#common/loopback";
+import type { GuardSettings } from "./guard.ts";
 
 /** What the console permits: everything, only reading, or nothing. */
 export type ConsoleMode = "on" | "read-only" | "off";

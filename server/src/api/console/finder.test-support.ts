@@ -1,7 +1,7 @@
-import { RequestError } from "../../operations/errors.js";
-import type { Entry } from "../../state-machine/index.js";
-import { Finder } from "./finder.js";
-import { fakeReader } from "./reader.test-support.js";
+import { RequestError } from "../../operations/errors.ts";
+import type { Entry } from "../../state-machine/index.ts";
+import { Finder } from "./finder.ts";
+import { fakeReader } from "./reader.test-support.ts";
 
 /** A finder on a fake node with these entries. With `may`, authentication is on. */
 export function finderOf(

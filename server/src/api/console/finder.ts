@@ -1,15 +1,15 @@
-import type { StoreReader } from "@quorate/common/health/store-reader";
-import { directoryOf, isInside } from "@quorate/common/key-paths";
-import { wholeStore } from "@quorate/common/pathless-keys";
-import { eachPermitted } from "@quorate/common/recipes/each-limited";
-import { type ListNames, type Match, searchPaths } from "@quorate/common/recipes/path-search";
-import { directoryKeyOf, pathOf } from "../../operations/path.js";
-import type { StateReader } from "../../operations/state-reader.js";
-import { type LeaseId, type Right, scopeBelow } from "../../state-machine/index.js";
-import type { Reader } from "./console-client.js";
-import { visitLeasedKeys } from "./leased-keys.js";
-import { isOverRate } from "./pacing.js";
-import { storeReader } from "./store-reader.js";
+import type { StoreReader } from "#common/health/store-reader";
+import { directoryOf, isInside } from "#common/key-paths";
+import { wholeStore } from "#common/pathless-keys";
+import { eachPermitted } from "#common/recipes/each-limited";
+import { type ListNames, type Match, searchPaths } from "#common/recipes/path-search";
+import { directoryKeyOf, pathOf } from "../../operations/path.ts";
+import type { StateReader } from "../../operations/state-reader.ts";
+import { type LeaseId, type Right, scopeBelow } from "../../state-machine/index.ts";
+import type { Reader } from "./console-client.ts";
+import { visitLeasedKeys } from "./leased-keys.ts";
+import { isOverRate } from "./pacing.ts";
+import { storeReader } from "./store-reader.ts";
 
 /** The limits of one search. The page repeats it every few seconds. */
 const PAGES_MAX = 100;

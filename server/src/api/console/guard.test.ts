@@ -1,6 +1,6 @@
 import type { IncomingMessage } from "node:http";
 import { describe, expect, it } from "vitest";
-import { admit, hostOf, PAGE_HEADER } from "./guard.js";
+import { admit, hostOf, PAGE_HEADER } from "./guard.ts";
 
 const hosts = new Set(["quorate.example.com"]);
 const fromPage = { [PAGE_HEADER]: "1", "sec-fetch-site": "same-origin" };

@@ -1,8 +1,8 @@
 import type { IncomingMessage } from "node:http";
 import { isIP } from "node:net";
-import { splitAddress } from "@quorate/common/address";
-import { isLoopbackHost } from "@quorate/common/loopback";
-import { RequestError } from "../../operations/errors.js";
+import { splitAddress } from "#common/address";
+import { isLoopbackHost } from "#common/loopback";
+import { RequestError } from "../../operations/errors.ts";
 
 /** The settings that determine whether the console accepts a request. */
 export interface GuardSettings {

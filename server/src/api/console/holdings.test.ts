@@ -1,7 +1,7 @@
-import { LeaseService } from "@quorate/proto";
 import { expect, it } from "vitest";
-import { holdings } from "./holdings.js";
-import { fakeReader } from "./reader.test-support.js";
+import { LeaseService } from "#proto";
+import { holdings } from "./holdings.ts";
+import { fakeReader } from "./reader.test-support.ts";
 
 /** A fake node with one key on each of its leases. */
 const nodeWith = (leases: number) =>

@@ -1,8 +1,8 @@
 import type { JsonObject } from "@bufbuild/protobuf";
-import { eachLimited } from "@quorate/common/recipes/each-limited";
-import { LeaseService, LeasesRequestSchema, TimeToLiveResponseSchema } from "@quorate/proto";
-import { messageJson, type Reader } from "./console-client.js";
-import { messageIn, textIn } from "./json-request.js";
+import { eachLimited } from "#common/recipes/each-limited";
+import { LeaseService, LeasesRequestSchema, TimeToLiveResponseSchema } from "#proto";
+import { messageJson, type Reader } from "./console-client.ts";
+import { messageIn, textIn } from "./json-request.ts";
 
 /** Maximum leases per response, keys per lease, and keys per response. */
 const LEASES_MAX = 100;

@@ -1,8 +1,8 @@
 import type { JsonObject } from "@bufbuild/protobuf";
-import { jobNotes, jobProblems, readJob } from "@quorate/common/health/jobs";
-import { jobOfRecord, jobRequestPath } from "@quorate/common/recipes/job-record";
-import type { Finder } from "./finder.js";
-import { objectIn } from "./json-request.js";
+import { jobNotes, jobProblems, readJob } from "#common/health/jobs";
+import { jobOfRecord, jobRequestPath } from "#common/recipes/job-record";
+import type { Finder } from "./finder.ts";
+import { objectIn } from "./json-request.ts";
 
 /** Finds the scheduled jobs, each with what needs attention by this node's clock. */
 export async function jobs(finder: Finder): Promise<JsonObject[]> {

@@ -6,10 +6,10 @@ import {
   type JsonValue,
   type MessageShape,
 } from "@bufbuild/protobuf";
-import { errorDefinitions } from "@quorate/proto";
-import { bounds } from "../../bounds.js";
-import { problemOf, RequestError } from "../../operations/errors.js";
-import { hasTooManyJsonFields, tooManyFields } from "../grpc/field-limit.js";
+import { errorDefinitions } from "#proto";
+import { bounds } from "../../bounds.ts";
+import { problemOf, RequestError } from "../../operations/errors.ts";
+import { hasTooManyJsonFields, tooManyFields } from "../grpc/field-limit.ts";
 
 /** Maximum request size: the client port's limit, allowing for JSON encoding. */
 const BODY_BYTES_MAX = bounds.requestBytesMax * 1.5;

@@ -1,6 +1,6 @@
 import { setImmediate } from "node:timers/promises";
-import type { StateReader, StateView } from "../../operations/state-reader.js";
-import type { Key, LeaseId, LeaseInfo } from "../../state-machine/index.js";
+import type { StateReader, StateView } from "../../operations/state-reader.ts";
+import type { Key, LeaseId, LeaseInfo } from "../../state-machine/index.ts";
 
 /** The leases, and the keys, that are visited in one iteration of the event loop. */
 const STEP_LEASES = 1_000;

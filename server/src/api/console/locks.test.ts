@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { finderOf } from "./finder.test-support.js";
-import { locks } from "./locks.js";
-import { entryAt } from "./reader.test-support.js";
+import { finderOf } from "./finder.test-support.ts";
+import { locks } from "./locks.ts";
+import { entryAt } from "./reader.test-support.ts";
 
 /** The entry that joined a queue at `revision`. */
 const queued = (queue, revision, lease = revision) =>

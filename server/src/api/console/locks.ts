@@ -1,5 +1,5 @@
 import type { JsonObject } from "@bufbuild/protobuf";
-import { directoryOf } from "@quorate/common/key-paths";
+import { directoryOf } from "#common/key-paths";
 import {
   etcdStart,
   hasEntryName,
@@ -12,12 +12,12 @@ import {
   readersOf,
   releaseRequestTarget,
   writersOf,
-} from "@quorate/common/recipes/lock-queues";
-import { isClaim } from "@quorate/common/recipes/message-queues";
-import { pathOf } from "../../operations/path.js";
-import type { Entry } from "../../state-machine/index.js";
-import { entryJson, type Reader } from "./console-client.js";
-import type { Finder } from "./finder.js";
+} from "#common/recipes/lock-queues";
+import { isClaim } from "#common/recipes/message-queues";
+import { pathOf } from "../../operations/path.ts";
+import type { Entry } from "../../state-machine/index.ts";
+import { entryJson, type Reader } from "./console-client.ts";
+import type { Finder } from "./finder.ts";
 
 /** The keys in one page of a queue. */
 const PAGE_KEYS = 1_000;

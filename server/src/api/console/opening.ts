@@ -1,5 +1,5 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
-import type { Console, ConsoleSettings } from "./console.js";
+import type { Console, ConsoleSettings } from "./console.ts";
 
 /** Loads the console on its first request: most nodes never serve it. */
 export class ConsoleOpening {
@@ -16,7 +16,7 @@ export class ConsoleOpening {
       response.writeHead(404, { "content-type": "application/json" }).end(`${JSON.stringify({ error })}\n`);
       return;
     }
-    this.#console ??= import("./console.js").then(({ Console }) => new Console(this.#settings));
+    this.#console ??= import("./console.ts").then(({ Console }) => new Console(this.#settings));
     this.#console.then((console) => console.serve(request, response)).catch(() => response.destroy());
   };
 }

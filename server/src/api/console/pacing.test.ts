@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { RequestError } from "../../operations/errors.js";
-import { withinRate } from "./pacing.js";
+import { RequestError } from "../../operations/errors.ts";
+import { withinRate } from "./pacing.ts";
 
 it("retries console calls that exceed the rate limit", async () => {
   let calls = 0;

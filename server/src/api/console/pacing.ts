@@ -1,5 +1,5 @@
 import { setTimeout } from "node:timers/promises";
-import { RequestError } from "../../operations/errors.js";
+import { RequestError } from "../../operations/errors.ts";
 
 /** Runs `attempt`, and retries it if needed. */
 export type Retry = <Response>(attempt: () => Promise<Response>) => Promise<Response>;

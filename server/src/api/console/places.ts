@@ -1,6 +1,6 @@
 import type { JsonObject } from "@bufbuild/protobuf";
-import { directoryKeyOf, directoryPathOf, pathOf } from "../../operations/path.js";
-import type { UserPermissions } from "../../state-machine/index.js";
+import { directoryKeyOf, directoryPathOf, pathOf } from "../../operations/path.ts";
+import type { UserPermissions } from "../../state-machine/index.ts";
 
 /**
  * The keys that a user can browse. `places` is "/" for a user who may read everything, and otherwise the

@@ -1,8 +1,8 @@
 import type { DescMethodUnary, JsonObject } from "@bufbuild/protobuf";
-import { AuthService, ClusterService, KVService, LeaseService, SpaceService } from "@quorate/proto";
-import { calls } from "../native/calls.js";
-import { messageJson, pathOfMethod, type Reader } from "./console-client.js";
-import { messageIn } from "./json-request.js";
+import { AuthService, ClusterService, KVService, LeaseService, SpaceService } from "#proto";
+import { calls } from "../native/calls.ts";
+import { messageJson, pathOfMethod, type Reader } from "./console-client.ts";
+import { messageIn } from "./json-request.ts";
 
 const kv = KVService.method;
 const lease = LeaseService.method;

@@ -1,9 +1,9 @@
-import { QueuePaths } from "@quorate/common/recipes/message-queues";
 import { expect, it } from "vitest";
-import { configurations } from "./configurations.js";
-import { finderOf } from "./finder.test-support.js";
-import { queues } from "./queues.js";
-import { entryAt } from "./reader.test-support.js";
+import { QueuePaths } from "#common/recipes/message-queues";
+import { configurations } from "./configurations.ts";
+import { finderOf } from "./finder.test-support.ts";
+import { queues } from "./queues.ts";
+import { entryAt } from "./reader.test-support.ts";
 
 const named = (directory, revision) => `${directory}/${String(revision).padStart(16, "0")}`;
 const finder = (paths) => finderOf(paths.map((path) => entryAt(path)));

@@ -1,7 +1,7 @@
 import type { JsonObject } from "@bufbuild/protobuf";
-import { QueuePaths, queueOfKey } from "@quorate/common/recipes/message-queues";
-import { countMessages, type ListQueuePage } from "@quorate/common/recipes/queue-count";
-import type { Finder } from "./finder.js";
+import { QueuePaths, queueOfKey } from "#common/recipes/message-queues";
+import { countMessages, type ListQueuePage } from "#common/recipes/queue-count";
+import type { Finder } from "./finder.ts";
 
 /** The keys in one page. */
 const PAGE_KEYS = 1_000;

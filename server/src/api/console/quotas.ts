@@ -1,8 +1,8 @@
 import { create, type JsonObject } from "@bufbuild/protobuf";
-import { QuotaSchema } from "@quorate/proto";
-import type { Operations } from "../../operations/operations.js";
-import { toQuota } from "../native/space-service.js";
-import { messageJson } from "./console-client.js";
+import { QuotaSchema } from "#proto";
+import type { Operations } from "../../operations/operations.ts";
+import { toQuota } from "../native/space-service.ts";
+import { messageJson } from "./console-client.ts";
 
 /** The quotas of the subtrees that a user may list. `ListQuotas` needs that permission for the whole store. */
 export async function readableQuotas(user: string, state: Operations["state"]): Promise<JsonObject> {

@@ -1,7 +1,7 @@
 import { create, type DescMethod } from "@bufbuild/protobuf";
-import type { SubtreeSpace } from "../../operations/operations.js";
-import type { Entry } from "../../state-machine/index.js";
-import type { ListedPath, ListOptions, Reader } from "./console-client.js";
+import type { SubtreeSpace } from "../../operations/operations.ts";
+import type { Entry } from "../../state-machine/index.ts";
+import type { ListedPath, ListOptions, Reader } from "./console-client.ts";
 
 /** The responses of a fake reader. Fields that they omit get their defaults. */
 interface Responses {

@@ -1,8 +1,8 @@
 import type { JsonObject } from "@bufbuild/protobuf";
 import { expect, it } from "vitest";
-import type { Reader } from "./console-client.js";
-import { entryAt, fakeReader } from "./reader.test-support.js";
-import { search } from "./search.js";
+import type { Reader } from "./console-client.ts";
+import { entryAt, fakeReader } from "./reader.test-support.ts";
+import { search } from "./search.ts";
 
 /** A fake node with these keys. A list returns at most 1,000. */
 function nodeWith(keys: readonly string[]): Reader {

@@ -1,8 +1,8 @@
 import type { JsonObject } from "@bufbuild/protobuf";
-import { BYTE_KEYS } from "../../operations/byte-keys.js";
-import { RequestError } from "../../operations/errors.js";
-import type { Reader } from "./console-client.js";
-import { numberIn, textIn } from "./json-request.js";
+import { BYTE_KEYS } from "../../operations/byte-keys.ts";
+import { RequestError } from "../../operations/errors.ts";
+import type { Reader } from "./console-client.ts";
+import { numberIn, textIn } from "./json-request.ts";
 
 /** Maximum keys scanned per response, in pages of `PAGE_KEYS`. This takes tens of milliseconds. */
 const SEARCHED_KEYS_MAX = 20_000;

@@ -1,15 +1,15 @@
 import type { JsonObject } from "@bufbuild/protobuf";
-import { directoryOf, nameOf } from "@quorate/common/key-paths";
+import { directoryOf, nameOf } from "#common/key-paths";
 import {
   indicatesService,
   mayBeInstance,
   parseInstance,
   servicesRoot,
-} from "@quorate/common/recipes/service-instances";
-import { pathOf } from "../../operations/path.js";
-import type { Entry } from "../../state-machine/index.js";
-import { valueText } from "./console-client.js";
-import type { Finder } from "./finder.js";
+} from "#common/recipes/service-instances";
+import { pathOf } from "../../operations/path.ts";
+import type { Entry } from "../../state-machine/index.ts";
+import { valueText } from "./console-client.ts";
+import type { Finder } from "./finder.ts";
 
 /** Maximum instances returned per service. */
 const INSTANCES_MAX = 1_000;

@@ -1,8 +1,8 @@
 import type { JsonObject } from "@bufbuild/protobuf";
-import { formatClient } from "@quorate/common/client-info";
-import { keyOf } from "../../operations/path.js";
-import type { StateReader } from "../../operations/state-reader.js";
-import { numberIn, objectIn, textIn } from "./json-request.js";
+import { formatClient } from "#common/client-info";
+import { keyOf } from "../../operations/path.ts";
+import type { StateReader } from "../../operations/state-reader.ts";
+import { numberIn, objectIn, textIn } from "./json-request.ts";
 
 /** Maximum number of sessions per request. Looking them up takes a few milliseconds. */
 const SESSIONS_MAX = 5_000;

@@ -1,8 +1,8 @@
 import type { JsonObject } from "@bufbuild/protobuf";
-import { AuthService } from "@quorate/proto";
-import { RequestError } from "../../operations/errors.js";
-import type { Reader } from "./console-client.js";
-import { textIn } from "./json-request.js";
+import { AuthService } from "#proto";
+import { RequestError } from "../../operations/errors.ts";
+import type { Reader } from "./console-client.ts";
+import { textIn } from "./json-request.ts";
 
 /** Lifetime of a password sign-in, in milliseconds: a working day. */
 const SIGNED_IN_MS = 12 * 3_600_000;

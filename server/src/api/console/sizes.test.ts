@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { put, TestMachine } from "../../state-machine/machine.test-support.js";
-import { sizes } from "./sizes.js";
+import { put, TestMachine } from "../../state-machine/machine.test-support.ts";
+import { sizes } from "./sizes.ts";
 
 function sizesOf(values) {
   const t = new TestMachine();

@@ -1,14 +1,14 @@
 import { setImmediate } from "node:timers/promises";
 import { create, type JsonObject } from "@bufbuild/protobuf";
-import { QuotaSchema } from "@quorate/proto";
-import { errorOf } from "../../operations/errors.js";
-import { directoryKeyOf, pathOf } from "../../operations/path.js";
-import { listRange } from "../../operations/ranges.js";
-import type { StateReader, StateView } from "../../operations/state-reader.js";
-import { type Key, valueLength } from "../../state-machine/index.js";
-import { toQuota } from "../native/space-service.js";
-import { messageJson, type Reader } from "./console-client.js";
-import { textIn } from "./json-request.js";
+import { QuotaSchema } from "#proto";
+import { errorOf } from "../../operations/errors.ts";
+import { directoryKeyOf, pathOf } from "../../operations/path.ts";
+import { listRange } from "../../operations/ranges.ts";
+import type { StateReader, StateView } from "../../operations/state-reader.ts";
+import { type Key, valueLength } from "../../state-machine/index.ts";
+import { toQuota } from "../native/space-service.ts";
+import { messageJson, type Reader } from "./console-client.ts";
+import { textIn } from "./json-request.ts";
 
 /** Maximum children to report individually. The rest are combined. */
 const PARTS_MAX = 200;

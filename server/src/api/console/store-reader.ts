@@ -1,6 +1,7 @@
-import type { StoreReader } from "@quorate/common/health/store-reader";
-import { AuthService, Right, SpaceService } from "@quorate/proto";
-import { type Reader, valueText } from "./console-client.js";
+import type { StoreReader } from "#common/health/store-reader";
+import { AuthService, SpaceService } from "#proto";
+import { rightOf } from "../native/auth/rules.ts";
+import { type Reader, valueText } from "./console-client.ts";
 
 /** Reads the keys of recipes as the console's user. */
 export function storeReader(reader: Reader): StoreReader {
@@ -22,7 +23,7 @@ export function storeReader(reader: Reader): StoreReader {
         name,
         rules: rules.map((rule) => ({
           ...rule,
-          rights: rule.rights.map((right) => Right[right].toLowerCase()),
+          rights: rule.rights.map(rightOf),
         })),
       }));
     },

@@ -1,11 +1,11 @@
 import type { JsonObject } from "@bufbuild/protobuf";
-import { commonPath } from "@quorate/common/key-paths";
-import type { Operations } from "../../operations/operations.js";
-import { directoryKeyOf, pathOf } from "../../operations/path.js";
-import { revisionAtTime } from "../../operations/revision-times.js";
-import { timeOfChange } from "../../state-machine/index.js";
-import type { Reader } from "./console-client.js";
-import { numberIn, textIn } from "./json-request.js";
+import { commonPath } from "#common/key-paths";
+import type { Operations } from "../../operations/operations.ts";
+import { directoryKeyOf, pathOf } from "../../operations/path.ts";
+import { revisionAtTime } from "../../operations/revision-times.ts";
+import { timeOfChange } from "../../state-machine/index.ts";
+import type { Reader } from "./console-client.ts";
+import { numberIn, textIn } from "./json-request.ts";
 
 /**
  * Maximum number of revisions searched per request. Reading the whole history of a large store takes minutes.

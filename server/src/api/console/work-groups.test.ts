@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
-import type { Entry } from "../../state-machine/index.js";
-import { finderOf } from "./finder.test-support.js";
-import { entryAt } from "./reader.test-support.js";
-import { workGroups } from "./work-groups.js";
+import type { Entry } from "../../state-machine/index.ts";
+import { finderOf } from "./finder.test-support.ts";
+import { entryAt } from "./reader.test-support.ts";
+import { workGroups } from "./work-groups.ts";
 
 const entryOf = (path: string, value: unknown): Entry =>
   entryAt(path, { value: typeof value === "string" ? value : JSON.stringify(value) });

@@ -1,6 +1,6 @@
 import type { JsonObject } from "@bufbuild/protobuf";
-import { nameOf } from "@quorate/common/key-paths";
-import { parseSequentialPath } from "@quorate/common/recipes/lock-queues";
+import { nameOf } from "#common/key-paths";
+import { parseSequentialPath } from "#common/recipes/lock-queues";
 import {
   GroupPaths,
   groupOfAssignment,
@@ -8,9 +8,9 @@ import {
   parseAssignment,
   parsePartitionLock,
   parseWorker,
-} from "@quorate/common/recipes/partition-groups";
-import { type Reader, valueText } from "./console-client.js";
-import type { Finder } from "./finder.js";
+} from "#common/recipes/partition-groups";
+import { type Reader, valueText } from "./console-client.ts";
+import type { Finder } from "./finder.ts";
 
 /** Maximum workers reported per group. */
 const WORKERS_MAX = 1_000;

@@ -1,12 +1,12 @@
-import { Watch } from "@quorate/proto/etcd";
 import { expect, it, vi } from "vitest";
-import { nobody } from "../../operations/auth/callers.js";
-import { stream } from "../../operations/calls.js";
-import { unlimited } from "../../operations/limits/limiters.js";
-import { RequestClient } from "../../operations/origin.js";
-import { checked, type StreamMonitor } from "./checked-method.js";
-import { etcdError } from "./errors.js";
-import { streaming } from "./method.js";
+import { Watch } from "#proto/etcd";
+import { nobody } from "../../operations/auth/callers.ts";
+import { stream } from "../../operations/calls.ts";
+import { unlimited } from "../../operations/limits/limiters.ts";
+import { RequestClient } from "../../operations/origin.ts";
+import { checked, type StreamMonitor } from "./checked-method.ts";
+import { etcdError } from "./errors.ts";
+import { streaming } from "./method.ts";
 
 const client = new RequestClient({ user: "" }, "127.0.0.1:1", unlimited);
 const error = etcdError("requestTooLarge");

@@ -1,9 +1,9 @@
 import type { Message } from "@bufbuild/protobuf";
-import type { Call } from "../../operations/calls.js";
-import type { Client } from "../../operations/origin.js";
-import type { EtcdError } from "./errors.js";
-import type { EtcdStream, StreamMethod, UnaryMethod } from "./method.js";
-import { toEtcdError } from "./serving.js";
+import type { Call } from "../../operations/calls.ts";
+import type { Client } from "../../operations/origin.ts";
+import type { EtcdError } from "./errors.ts";
+import type { EtcdStream, StreamMethod, UnaryMethod } from "./method.ts";
+import { toEtcdError } from "./serving.ts";
 
 /** Throws to reject a request before its method sees it. */
 export type RequestCheck = (request: Message, client: Client, call: Call) => void;

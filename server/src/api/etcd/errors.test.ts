@@ -1,8 +1,8 @@
 import { status } from "@grpc/grpc-js";
 import { expect, it } from "vitest";
-import { DifferentUsers } from "../../operations/auth/callers.js";
-import { RequestError } from "../../operations/errors.js";
-import { etcdErrorOf } from "./errors.js";
+import { DifferentUsers } from "../../operations/auth/callers.ts";
+import { RequestError } from "../../operations/errors.ts";
+import { etcdErrorOf } from "./errors.ts";
 
 it("etcd's clients are asked to log in again only where a new token can help", () => {
   expect(etcdErrorOf(new RequestError("UNAUTHENTICATED", "expired"))).toMatchObject({

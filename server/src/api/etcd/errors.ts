@@ -1,6 +1,6 @@
 import { status } from "@grpc/grpc-js";
-import type { WireErrorCode } from "@quorate/proto";
-import { DifferentUsers, enabledMeanwhile, unidentified } from "../../operations/auth/callers.js";
+import type { WireErrorCode } from "#proto";
+import { DifferentUsers, enabledMeanwhile, unidentified } from "../../operations/auth/callers.ts";
 
 /** An error with the same status code and message as in etcd. Clients match on both. */
 export class EtcdError extends Error {

@@ -1,4 +1,4 @@
-import type { Operations } from "../../operations/operations.js";
+import type { Operations } from "../../operations/operations.ts";
 
 /** The revision of an empty etcd store. Many etcd clients treat revision 0 as unset. */
 const FIRST_REVISION = 1;

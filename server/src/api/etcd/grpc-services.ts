@@ -9,24 +9,24 @@ import {
   type StatusObject,
   status,
 } from "@grpc/grpc-js";
-import { type GrpcMethod, metadataNames, type Written } from "@quorate/proto";
-import { etcdServiceDefinition } from "@quorate/proto/etcd";
-import { bearerToken, type Credentials } from "../../operations/auth/credentials.js";
-import type { Guard } from "../../operations/auth/guard.js";
-import type { Problem } from "../../operations/errors.js";
-import { type Client, RequestClient } from "../../operations/origin.js";
-import { type CallWithCredentials, certificateNameOf } from "../grpc/credentials.js";
-import { acceptEncodedMessages, beginMessage, tolerateSlowReader } from "../grpc/direct-writes.js";
-import type { EncodedMessage } from "../grpc/encoded-message.js";
-import { callerOf, clientOf, type GuardedProtocol, guardedServer } from "../grpc/guarded-server.js";
-import { statusDetails } from "../grpc/status-details.js";
-import { asStreamError, type EtcdError, etcdErrorOf } from "./errors.js";
-import type { StreamMethod, UnaryMethod } from "./method.js";
-import { LongResponse, StreamedResponse } from "./responses/long-response.js";
-import { emitProtobuf } from "./responses/long-writing.js";
-import { checkMessageLength } from "./responses/message-length.js";
-import { type ResponseBatch, ResponseBatches } from "./responses/response-batches.js";
-import { type Serving, toEtcdError } from "./serving.js";
+import { type GrpcMethod, metadataNames, type Written } from "#proto";
+import { etcdServiceDefinition } from "#proto/etcd";
+import { bearerToken, type Credentials } from "../../operations/auth/credentials.ts";
+import type { Guard } from "../../operations/auth/guard.ts";
+import type { Problem } from "../../operations/errors.ts";
+import { type Client, RequestClient } from "../../operations/origin.ts";
+import { type CallWithCredentials, certificateNameOf } from "../grpc/credentials.ts";
+import { acceptEncodedMessages, beginMessage, tolerateSlowReader } from "../grpc/direct-writes.ts";
+import type { EncodedMessage } from "../grpc/encoded-message.ts";
+import { callerOf, clientOf, type GuardedProtocol, guardedServer } from "../grpc/guarded-server.ts";
+import { statusDetails } from "../grpc/status-details.ts";
+import { asStreamError, type EtcdError, etcdErrorOf } from "./errors.ts";
+import type { StreamMethod, UnaryMethod } from "./method.ts";
+import { LongResponse, StreamedResponse } from "./responses/long-response.ts";
+import { emitProtobuf } from "./responses/long-writing.ts";
+import { checkMessageLength } from "./responses/message-length.ts";
+import { type ResponseBatch, ResponseBatches } from "./responses/response-batches.ts";
+import { type Serving, toEtcdError } from "./serving.ts";
 
 /** A response that is ready to send. A long response is already encoded. */
 type Ready = Written<Message> | Buffer;

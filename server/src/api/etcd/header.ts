@@ -1,7 +1,7 @@
-import type { Written } from "@quorate/proto";
-import type { ResponseHeader } from "@quorate/proto/etcd";
-import type { NodeInfo } from "../../operations/node-info.js";
-import type { StateReader } from "../../operations/state-reader.js";
+import type { Written } from "#proto";
+import type { ResponseHeader } from "#proto/etcd";
+import type { NodeInfo } from "../../operations/node-info.ts";
+import type { StateReader } from "../../operations/state-reader.ts";
 
 /** Makes the header that every response of etcd's API has. */
 export class Headers {

@@ -1,8 +1,8 @@
-import { isOperation } from "../../operations/calls.js";
-import type { Operations } from "../../operations/operations.js";
-import type { RequestCheck } from "./checked-method.js";
-import { etcdError } from "./errors.js";
-import { translated } from "./translated.js";
+import { isOperation } from "../../operations/calls.ts";
+import type { Operations } from "../../operations/operations.ts";
+import type { RequestCheck } from "./checked-method.ts";
+import { etcdError } from "./errors.ts";
+import { translated } from "./translated.ts";
 
 /** The bytes fields that hold a key, in any request. `name` is that of a lock or an election. */
 const keyFields = new Set(["key", "rangeEnd", "name"]);

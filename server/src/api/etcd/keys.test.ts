@@ -1,8 +1,8 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { firstKey } from "../../operations/byte-keys.js";
-import { authOnKey } from "../../state-machine/index.js";
-import { endFromEtcd, keyFromEtcd, keyToEtcd } from "./keys.js";
+import { firstKey } from "../../operations/byte-keys.ts";
+import { authOnKey } from "../../state-machine/index.ts";
+import { endFromEtcd, keyFromEtcd, keyToEtcd } from "./keys.ts";
 
 const bytes = fc.oneof(
   fc.uint8Array({ minLength: 1, maxLength: 4, max: 3 }),

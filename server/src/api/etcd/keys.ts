@@ -1,5 +1,5 @@
-import { bytesOfKey, keyOfBytes } from "../../operations/byte-keys.js";
-import type { Key } from "../../state-machine/index.js";
+import { bytesOfKey, keyOfBytes } from "../../operations/byte-keys.ts";
+import type { Key } from "../../state-machine/index.ts";
 
 /** Converts a non-empty etcd key to a stored key. `/app/x` is the same key in both APIs. */
 export function keyFromEtcd(bytes: Uint8Array): Key {

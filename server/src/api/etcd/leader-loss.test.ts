@@ -1,16 +1,16 @@
 import { status } from "@grpc/grpc-js";
-import { Watch } from "@quorate/proto/etcd";
 import { expect, it, vi } from "vitest";
-import { eventuallyPasses } from "../../../../test/eventually.js";
-import { nobody } from "../../operations/auth/callers.js";
-import { stream } from "../../operations/calls.js";
-import { RequestError } from "../../operations/errors.js";
-import { unlimited } from "../../operations/limits/limiters.js";
-import { RequestClient } from "../../operations/origin.js";
-import { checked } from "./checked-method.js";
-import { asStreamError, etcdError, etcdErrorOf } from "./errors.js";
-import { LeaderLoss } from "./leader-loss.js";
-import { streaming } from "./method.js";
+import { Watch } from "#proto/etcd";
+import { eventuallyPasses } from "../../../../test/eventually.ts";
+import { nobody } from "../../operations/auth/callers.ts";
+import { stream } from "../../operations/calls.ts";
+import { RequestError } from "../../operations/errors.ts";
+import { unlimited } from "../../operations/limits/limiters.ts";
+import { RequestClient } from "../../operations/origin.ts";
+import { checked } from "./checked-method.ts";
+import { asStreamError, etcdError, etcdErrorOf } from "./errors.ts";
+import { LeaderLoss } from "./leader-loss.ts";
+import { streaming } from "./method.ts";
 
 const client = new RequestClient({ user: "" }, "127.0.0.1:1", unlimited);
 const noQuorum = new RequestError("NO_QUORUM", "no leader");

@@ -1,11 +1,11 @@
-import { isOperation } from "../../operations/calls.js";
-import type { NodeInfo } from "../../operations/node-info.js";
-import type { Client } from "../../operations/origin.js";
-import { apiBounds } from "../bounds.js";
-import type { StreamMonitor } from "./checked-method.js";
-import { type EtcdError, etcdError } from "./errors.js";
-import type { StreamMethod, UnaryMethod } from "./method.js";
-import { toEtcdError } from "./serving.js";
+import { isOperation } from "../../operations/calls.ts";
+import type { NodeInfo } from "../../operations/node-info.ts";
+import type { Client } from "../../operations/origin.ts";
+import { apiBounds } from "../bounds.ts";
+import type { StreamMonitor } from "./checked-method.ts";
+import { type EtcdError, etcdError } from "./errors.ts";
+import type { StreamMethod, UnaryMethod } from "./method.ts";
+import { toEtcdError } from "./serving.ts";
 
 /** Milliseconds between two checks for a leader. */
 const CHECK_MS = 25;

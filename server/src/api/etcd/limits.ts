@@ -1,6 +1,6 @@
-import { bounds } from "../../bounds.js";
-import type { MutationLimits } from "../../operations/limits/mutation-limits.js";
-import type { Client, Origin } from "../../operations/origin.js";
+import { bounds } from "../../bounds.ts";
+import type { MutationLimits } from "../../operations/limits/mutation-limits.ts";
+import type { Client, Origin } from "../../operations/origin.ts";
 
 /** etcd's maximum TTL, in seconds. */
 export const TTL_MAX = bounds.etcdLeaseTtlMaxMs / 1_000;

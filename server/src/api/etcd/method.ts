@@ -7,14 +7,14 @@ import type {
   Message,
   MessageShape,
 } from "@bufbuild/protobuf";
-import type { Written } from "@quorate/proto";
-import type { Caller } from "../../operations/auth/callers.js";
-import type { Call, Row } from "../../operations/calls.js";
-import type { Client } from "../../operations/origin.js";
-import type { EncodedMessage } from "../grpc/encoded-message.js";
-import type { ReplyStream } from "../grpc/outflow.js";
-import type { EtcdError } from "./errors.js";
-import type { LongResponse } from "./responses/long-response.js";
+import type { Written } from "#proto";
+import type { Caller } from "../../operations/auth/callers.ts";
+import type { Call, Row } from "../../operations/calls.ts";
+import type { Client } from "../../operations/origin.ts";
+import type { EncodedMessage } from "../grpc/encoded-message.ts";
+import type { ReplyStream } from "../grpc/outflow.ts";
+import type { EtcdError } from "./errors.ts";
+import type { LongResponse } from "./responses/long-response.ts";
 
 /** A unary method, served over gRPC or the JSON gateway. */
 export interface UnaryMethod {

@@ -1,24 +1,24 @@
 import { create, type DescMessage, type MessageInitShape, type MessageShape } from "@bufbuild/protobuf";
-import type { Written } from "@quorate/proto";
+import { beforeEach, describe, expect, it } from "vitest";
+import type { Written } from "#proto";
 import {
   type KV,
   type Lease,
   RangeRequest_SortOrder as Order,
   RangeRequest_SortTarget as Target,
-} from "@quorate/proto/etcd";
-import { beforeEach, describe, expect, it } from "vitest";
-import { HeldHistory } from "../../node/maintenance/held-history.js";
-import { unlimited } from "../../operations/limits/limiters.js";
-import { Operations } from "../../operations/operations.js";
-import { RequestClient } from "../../operations/origin.js";
-import { SESSIONLESS_LOADED_BYTES_MAX } from "../../state-machine/limits.js";
-import { put as putCommand, TestMachine } from "../../state-machine/machine.test-support.js";
-import { Headers } from "./header.js";
-import { keyFromEtcd } from "./keys.js";
-import { kvMethods } from "./kv/kv-methods.js";
-import { leaseMethods } from "./lease/lease-methods.js";
-import type { UnaryMethod } from "./method.js";
-import { toEtcdError } from "./serving.js";
+} from "#proto/etcd";
+import { HeldHistory } from "../../node/maintenance/held-history.ts";
+import { unlimited } from "../../operations/limits/limiters.ts";
+import { Operations } from "../../operations/operations.ts";
+import { RequestClient } from "../../operations/origin.ts";
+import { SESSIONLESS_LOADED_BYTES_MAX } from "../../state-machine/limits.ts";
+import { put as putCommand, TestMachine } from "../../state-machine/machine.test-support.ts";
+import { Headers } from "./header.ts";
+import { keyFromEtcd } from "./keys.ts";
+import { kvMethods } from "./kv/kv-methods.ts";
+import { leaseMethods } from "./lease/lease-methods.ts";
+import type { UnaryMethod } from "./method.ts";
+import { toEtcdError } from "./serving.ts";
 
 const bytes = (text: string): Uint8Array => Buffer.from(text, "latin1");
 const client = new RequestClient({ user: "" }, "127.0.0.1:1", unlimited);

@@ -1,13 +1,13 @@
 import { PassThrough } from "node:stream";
-import { WatchResponseSchema } from "@quorate/proto/etcd";
 import { afterEach, expect, it, vi } from "vitest";
-import { bounds } from "../../bounds.js";
-import { unlimited } from "../../operations/limits/limiters.js";
-import { RequestClient } from "../../operations/origin.js";
-import { destroyWhenStalled } from "../../transport/stall-timeout.js";
-import { LongResponse } from "./responses/long-response.js";
-import type { Form } from "./responses/long-writing.js";
-import { Serving } from "./serving.js";
+import { WatchResponseSchema } from "#proto/etcd";
+import { bounds } from "../../bounds.ts";
+import { unlimited } from "../../operations/limits/limiters.ts";
+import { RequestClient } from "../../operations/origin.ts";
+import { destroyWhenStalled } from "../../transport/stall-timeout.ts";
+import { LongResponse } from "./responses/long-response.ts";
+import type { Form } from "./responses/long-writing.ts";
+import { Serving } from "./serving.ts";
 
 const SLICES = 5;
 

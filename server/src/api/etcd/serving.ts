@@ -1,14 +1,14 @@
 import type { Writable } from "node:stream";
-import type { Caller } from "../../operations/auth/callers.js";
-import { cancelled, errorOf, problemOf } from "../../operations/errors.js";
-import type { NodeInfo } from "../../operations/node-info.js";
-import type { Client } from "../../operations/origin.js";
-import { runPaced } from "../../operations/reads/paced-steps.js";
-import type { ReadPace } from "../../operations/reads/read-pace.js";
-import { EtcdError, etcdError, etcdErrorOf } from "./errors.js";
-import type { FirstRevision } from "./first-revision.js";
-import type { LongResponse } from "./responses/long-response.js";
-import { encodeResponse, type Form, measureResponse } from "./responses/long-writing.js";
+import type { Caller } from "../../operations/auth/callers.ts";
+import { cancelled, errorOf, problemOf } from "../../operations/errors.ts";
+import type { NodeInfo } from "../../operations/node-info.ts";
+import type { Client } from "../../operations/origin.ts";
+import { runPaced } from "../../operations/reads/paced-steps.ts";
+import type { ReadPace } from "../../operations/reads/read-pace.ts";
+import { EtcdError, etcdError, etcdErrorOf } from "./errors.ts";
+import type { FirstRevision } from "./first-revision.ts";
+import type { LongResponse } from "./responses/long-response.ts";
+import { encodeResponse, type Form, measureResponse } from "./responses/long-writing.ts";
 
 /** Repeats an attempt while a leader is being elected. */
 interface LeaderWait {

@@ -1,8 +1,8 @@
-import type { OperationName } from "../../operations/calls.js";
-import { RequestError } from "../../operations/errors.js";
-import type { Operations } from "../../operations/operations.js";
-import type { Client } from "../../operations/origin.js";
-import { EtcdError } from "./errors.js";
+import type { OperationName } from "../../operations/calls.ts";
+import { RequestError } from "../../operations/errors.ts";
+import type { Operations } from "../../operations/operations.ts";
+import type { Client } from "../../operations/origin.ts";
+import { EtcdError } from "./errors.ts";
 
 /**
  * Translates a request for the state machine. A request that `translate` rejects is counted and audited like

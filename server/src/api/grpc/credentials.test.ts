@@ -1,7 +1,7 @@
 import { Writable } from "node:stream";
 import { Metadata } from "@grpc/grpc-js";
 import { expect, it, vi } from "vitest";
-import { certificateNameOf } from "./credentials.js";
+import { certificateNameOf } from "./credentials.ts";
 
 /** Returns a connection whose client has a certificate with this name. */
 function connection(name?: string) {

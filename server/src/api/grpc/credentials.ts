@@ -1,9 +1,9 @@
 import type { Http2Session } from "node:http2";
 import type { Metadata, ServerUnaryCall } from "@grpc/grpc-js";
-import { metadataNames } from "@quorate/proto";
-import { bearerToken, type Credentials } from "../../operations/auth/credentials.js";
-import { type PresentedSecret, presentedSecret } from "../../operations/session-secret.js";
-import { connectionOf } from "./direct-writes.js";
+import { metadataNames } from "#proto";
+import { bearerToken, type Credentials } from "../../operations/auth/credentials.ts";
+import { type PresentedSecret, presentedSecret } from "../../operations/session-secret.ts";
+import { connectionOf } from "./direct-writes.ts";
 
 /** The part of a gRPC call that carries credentials. */
 export type CallWithCredentials = Pick<ServerUnaryCall<unknown, unknown>, "metadata" | "getAuthContext">;

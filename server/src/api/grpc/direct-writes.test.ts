@@ -3,9 +3,9 @@ import { connect, createServer } from "node:http2";
 import type { AddressInfo } from "node:net";
 import { PassThrough, Writable } from "node:stream";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { eventuallyPasses } from "../../../../test/eventually.js";
-import { acceptEncodedMessages, pingClient } from "./direct-writes.js";
-import { EncodedMessage } from "./encoded-message.js";
+import { eventuallyPasses } from "../../../../test/eventually.ts";
+import { acceptEncodedMessages, pingClient } from "./direct-writes.ts";
+import { EncodedMessage } from "./encoded-message.ts";
 
 it("drops the rest of a message at the call's deadline, even if the client keeps its side open", async () => {
   const stream = new PassThrough({ autoDestroy: false });

@@ -1,10 +1,10 @@
 import type { Http2Session } from "node:http2";
 import { Writable } from "node:stream";
 import { Metadata, type ServerUnaryCall } from "@grpc/grpc-js";
-import { writeInPieces } from "../../transport/piecewise-writes.js";
-import { ping, sessionOf } from "../../transport/pings.js";
-import { tolerateStall } from "../../transport/stall-timeout.js";
-import { EncodedMessage } from "./encoded-message.js";
+import { writeInPieces } from "../../transport/piecewise-writes.ts";
+import { ping, sessionOf } from "../../transport/pings.ts";
+import { tolerateStall } from "../../transport/stall-timeout.ts";
+import { EncodedMessage } from "./encoded-message.ts";
 
 // grpc-js handles only complete messages, and it copies them, so these functions use a call's private HTTP/2
 // stream. Tests fail if a grpc-js update moves that stream.

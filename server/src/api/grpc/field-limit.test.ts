@@ -1,8 +1,8 @@
 import { create, fromJson, toBinary } from "@bufbuild/protobuf";
-import { KeepAliveRequestSchema, PutRequestSchema, TxnRequestSchema } from "@quorate/proto";
 import { expect, it } from "vitest";
-import { apiBounds } from "../bounds.js";
-import { hasTooManyFields, hasTooManyJsonFields } from "./field-limit.js";
+import { KeepAliveRequestSchema, PutRequestSchema, TxnRequestSchema } from "#proto";
+import { apiBounds } from "../bounds.ts";
+import { hasTooManyFields, hasTooManyJsonFields } from "./field-limit.ts";
 
 const max = apiBounds.requestFieldsMax;
 

@@ -1,8 +1,8 @@
 import { type DescField, type DescMessage, type JsonValue, ScalarType } from "@bufbuild/protobuf";
 import { BinaryReader, WireType } from "@bufbuild/protobuf/wire";
 import type { MethodDefinition } from "@grpc/grpc-js";
-import { RequestError } from "../../operations/errors.js";
-import { apiBounds } from "../bounds.js";
+import { RequestError } from "../../operations/errors.ts";
+import { apiBounds } from "../bounds.ts";
 
 /** Maximum message nesting depth that protobuf decoders accept. */
 const DEPTH_MAX = 100;

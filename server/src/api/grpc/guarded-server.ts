@@ -10,19 +10,19 @@ import {
   type sendUnaryData,
   status,
 } from "@grpc/grpc-js";
-import { metadataNames } from "@quorate/proto";
-import { bounds } from "../../bounds.js";
-import type { Failure } from "../../node/failure.js";
-import { type Caller, isCaller, nobody } from "../../operations/auth/callers.js";
-import type { Credentials } from "../../operations/auth/credentials.js";
-import type { Guard } from "../../operations/auth/guard.js";
-import { type Call, isOperation } from "../../operations/calls.js";
-import { outcomeOf, type Problem, problemOf } from "../../operations/errors.js";
-import { type Limiter, unlimited } from "../../operations/limits/limiters.js";
-import { withApplication } from "../../operations/load-source.js";
-import { type Client, RequestClient } from "../../operations/origin.js";
-import type { CallWithCredentials } from "./credentials.js";
-import { tooManyFields, withFieldLimit } from "./field-limit.js";
+import { metadataNames } from "#proto";
+import { bounds } from "../../bounds.ts";
+import type { Failure } from "../../node/failure.ts";
+import { type Caller, isCaller, nobody } from "../../operations/auth/callers.ts";
+import type { Credentials } from "../../operations/auth/credentials.ts";
+import type { Guard } from "../../operations/auth/guard.ts";
+import { type Call, isOperation } from "../../operations/calls.ts";
+import { outcomeOf, type Problem, problemOf } from "../../operations/errors.ts";
+import { type Limiter, unlimited } from "../../operations/limits/limiters.ts";
+import { withApplication } from "../../operations/load-source.ts";
+import { type Client, RequestClient } from "../../operations/origin.ts";
+import type { CallWithCredentials } from "./credentials.ts";
+import { tooManyFields, withFieldLimit } from "./field-limit.ts";
 
 /** The part of a gRPC server that adds services. */
 export type ServiceServer = Pick<Server, "addService">;

@@ -7,11 +7,11 @@ import {
   type HealthCheckResponse,
   HealthCheckResponseSchema,
   HealthCheckResponse_ServingStatus as Serving,
-} from "@quorate/proto";
-import { apiBounds } from "../bounds.js";
-import { withThrowingFieldLimit } from "./field-limit.js";
-import type { ServiceServer } from "./guarded-server.js";
-import { statusDetails } from "./status-details.js";
+} from "#proto";
+import { apiBounds } from "../bounds.ts";
+import { withThrowingFieldLimit } from "./field-limit.ts";
+import type { ServiceServer } from "./guarded-server.ts";
+import { statusDetails } from "./status-details.ts";
 
 /**
  * The service name for liveness checks, equivalent to `/livez`: a node that waits for its peers must not be

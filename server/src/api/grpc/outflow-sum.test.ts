@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { operationBounds } from "../../operations/bounds.js";
-import { UnsentBytes } from "../../operations/limits/unsent-bytes.js";
-import { Outflow } from "./outflow.js";
+import { operationBounds } from "../../operations/bounds.ts";
+import { UnsentBytes } from "../../operations/limits/unsent-bytes.ts";
+import { Outflow } from "./outflow.ts";
 
 const REPLY_BYTES = 100_000;
 

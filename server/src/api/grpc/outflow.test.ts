@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { bounds } from "../../bounds.js";
-import { UnsentBytes } from "../../operations/limits/unsent-bytes.js";
-import { Outflow, type ReplyStream } from "./outflow.js";
+import { bounds } from "../../bounds.ts";
+import { UnsentBytes } from "../../operations/limits/unsent-bytes.ts";
+import { Outflow, type ReplyStream } from "./outflow.ts";
 
 class Stream implements ReplyStream<string> {
   readonly written: string[] = [];

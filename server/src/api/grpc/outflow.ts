@@ -1,4 +1,4 @@
-import type { UnsentBytes } from "../../operations/limits/unsent-bytes.js";
+import type { UnsentBytes } from "../../operations/limits/unsent-bytes.ts";
 
 /** The part of a stream that replies are written to. */
 export interface ReplyStream<Reply> {

@@ -2,6 +2,7 @@ import { once } from "node:events";
 import { create, fromBinary, type MessageInitShape } from "@bufbuild/protobuf";
 import { FileDescriptorProtoSchema } from "@bufbuild/protobuf/wkt";
 import { Client, credentials, Server, ServerCredentials, status } from "@grpc/grpc-js";
+import { afterAll, beforeAll, expect, it } from "vitest";
 import {
   grpcServiceDefinition,
   Health,
@@ -10,10 +11,9 @@ import {
   ServerReflection,
   ServerReflectionRequestSchema,
   HealthCheckResponse_ServingStatus as Serving,
-} from "@quorate/proto";
-import { afterAll, beforeAll, expect, it } from "vitest";
-import { addHealthService } from "./health.js";
-import { addReflectionService } from "./reflection.js";
+} from "#proto";
+import { addHealthService } from "./health.ts";
+import { addReflectionService } from "./reflection.ts";
 
 const server = new Server();
 let isReady = true;

@@ -14,9 +14,9 @@ import {
   type ServerReflectionRequest,
   type ServerReflectionResponse,
   ServerReflectionResponseSchema,
-} from "@quorate/proto";
-import { withThrowingFieldLimit } from "./field-limit.js";
-import type { ServiceServer } from "./guarded-server.js";
+} from "#proto";
+import { withThrowingFieldLimit } from "./field-limit.ts";
+import type { ServiceServer } from "./guarded-server.ts";
 
 type Reply = NonNullable<MessageInitShape<typeof ServerReflectionResponseSchema>["messageResponse"]>;
 type Stream = ServerDuplexStream<ServerReflectionRequest, ServerReflectionResponse>;

@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
 import { expect, it } from "vitest";
-import type { Change } from "../../state-machine/index.js";
-import { type EventFormat, type SharedEncodings, SharedList } from "./shared-encodings.js";
+import type { Change } from "../../state-machine/index.ts";
+import { type EventFormat, type SharedEncodings, SharedList } from "./shared-encodings.ts";
 
 const format: EventFormat = {
   name: "test",

@@ -1,4 +1,4 @@
-import { type Change, valueLength } from "../../state-machine/index.js";
+import { type Change, valueLength } from "../../state-machine/index.ts";
 
 /**
  * Small events are encoded together if their sequence numbers are in the same block, so that a million of

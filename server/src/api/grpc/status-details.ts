@@ -1,4 +1,4 @@
-import { apiBounds } from "../bounds.js";
+import { apiBounds } from "../bounds.ts";
 
 /**
  * Formats a message as gRPC status details, cutting out the middle if it is too long. A message may quote a

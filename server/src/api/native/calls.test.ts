@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { operationCalls } from "../../operations/calls.js";
-import { calls } from "./calls.js";
+import { operationCalls } from "../../operations/calls.ts";
+import { calls } from "./calls.ts";
 
 it("each operation's gRPC method matches its row in the call table", () => {
   for (const operation of Object.values(operationCalls)) {

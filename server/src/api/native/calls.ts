@@ -8,7 +8,7 @@ import {
   SessionService,
   SpaceService,
   WatchService,
-} from "@quorate/proto";
+} from "#proto";
 import {
   type Call,
   changes,
@@ -18,7 +18,7 @@ import {
   type Row,
   reads,
   stream,
-} from "../../operations/calls.js";
+} from "../../operations/calls.ts";
 
 type Calls<Service extends { readonly method: object }> = {
   readonly [Name in keyof Service["method"]]: Row | OperationCall;

@@ -1,7 +1,7 @@
 import { Metadata, status } from "@grpc/grpc-js";
-import { ErrorCode, errorDefinitions, metadataNames, type Error as WireError } from "@quorate/proto";
-import type { Problem } from "../../operations/errors.js";
-import { statusDetails } from "../grpc/status-details.js";
+import { ErrorCode, errorDefinitions, metadataNames, type Error as WireError } from "#proto";
+import type { Problem } from "../../operations/errors.ts";
+import { statusDetails } from "../grpc/status-details.ts";
 
 function retryAfterMsOf(problem: Problem): number | undefined {
   return "retryAfterMs" in problem ? problem.retryAfterMs : undefined;

@@ -1,6 +1,6 @@
-import type { StreamHeartbeat } from "@quorate/proto";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { Heartbeats } from "./heartbeats.js";
+import type { StreamHeartbeat } from "#proto";
+import { Heartbeats } from "./heartbeats.ts";
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());

@@ -1,4 +1,4 @@
-import type { StreamHeartbeat } from "@quorate/proto";
+import type { StreamHeartbeat } from "#proto";
 
 /** Heartbeats are sent together at this interval, in milliseconds, because each wake-up costs CPU time. */
 const TICK_MS = 100;

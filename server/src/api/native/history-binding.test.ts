@@ -7,9 +7,9 @@ import {
   type ServiceError,
   status,
 } from "@grpc/grpc-js";
-import { type GetResponse, grpcServiceDefinition, KVService } from "@quorate/proto";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { boundToHistory, HISTORY_HEADER, problemOfHistory } from "./history-binding.js";
+import { type GetResponse, grpcServiceDefinition, KVService } from "#proto";
+import { boundToHistory, HISTORY_HEADER, problemOfHistory } from "./history-binding.ts";
 
 const method = grpcServiceDefinition(KVService).get;
 const response: GetResponse = { $typeName: "quorate.v1.GetResponse", revision: 7n };

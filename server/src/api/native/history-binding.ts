@@ -1,8 +1,8 @@
 import { type handleUnaryCall, Metadata, type ServerUnaryCall, type sendUnaryData } from "@grpc/grpc-js";
-import { metadataNames } from "@quorate/proto";
-import { RequestError } from "../../operations/errors.js";
-import type { StateReader } from "../../operations/state-reader.js";
-import { toGrpcError } from "./errors.js";
+import { metadataNames } from "#proto";
+import { RequestError } from "../../operations/errors.ts";
+import type { StateReader } from "../../operations/state-reader.ts";
+import { toGrpcError } from "./errors.ts";
 
 /**
  * The metadata key for the history ID of unary calls. A request carries the ID that the client expects, and a

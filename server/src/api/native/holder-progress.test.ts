@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { apiBounds } from "../bounds.js";
-import { HolderProgress } from "./holder-progress.js";
+import { apiBounds } from "../bounds.ts";
+import { HolderProgress } from "./holder-progress.ts";
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] }));
 afterEach(() => void vi.useRealTimers());

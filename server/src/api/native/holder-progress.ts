@@ -1,4 +1,4 @@
-import { apiBounds } from "../bounds.js";
+import { apiBounds } from "../bounds.ts";
 
 /** The watch of a lock holder. */
 export interface HolderWatch {

@@ -1,14 +1,14 @@
-import { grpcServiceDefinition, KVService } from "@quorate/proto";
-import { outcomeOf } from "../../operations/errors.js";
-import type { Operations } from "../../operations/operations.js";
-import { keyOf } from "../../operations/path.js";
-import type { HistoryPage } from "../../operations/reads/history-page.js";
-import type { ServiceServer } from "../grpc/guarded-server.js";
-import { allBound } from "./history-binding.js";
-import { grpcHandlers, type Method, type MethodList, methodList } from "./method.js";
-import { revision, safeInteger } from "./requests.js";
-import { toEvent } from "./responses/watch-replies.js";
-import { operationMethod, unary } from "./unary.js";
+import { grpcServiceDefinition, KVService } from "#proto";
+import { outcomeOf } from "../../operations/errors.ts";
+import type { Operations } from "../../operations/operations.ts";
+import { keyOf } from "../../operations/path.ts";
+import type { HistoryPage } from "../../operations/reads/history-page.ts";
+import type { ServiceServer } from "../grpc/guarded-server.ts";
+import { allBound } from "./history-binding.ts";
+import { grpcHandlers, type Method, type MethodList, methodList } from "./method.ts";
+import { revision, safeInteger } from "./requests.ts";
+import { toEvent } from "./responses/watch-replies.ts";
+import { operationMethod, unary } from "./unary.ts";
 
 /** Registers the KV service on a gRPC server. */
 export function addKvService(server: ServiceServer, operations: Operations): MethodList {

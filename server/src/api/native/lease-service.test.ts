@@ -1,11 +1,11 @@
 import { Metadata } from "@grpc/grpc-js";
-import type { LeasesResponse } from "@quorate/proto";
 import { expect, it } from "vitest";
-import { operationBounds } from "../../operations/bounds.js";
-import { type OperatedNode, Operations } from "../../operations/operations.js";
-import { TestMachine } from "../../state-machine/machine.test-support.js";
-import { addLeaseService } from "./lease-service.js";
-import { OpenSessions } from "./open-sessions.js";
+import type { LeasesResponse } from "#proto";
+import { operationBounds } from "../../operations/bounds.ts";
+import { type OperatedNode, Operations } from "../../operations/operations.ts";
+import { TestMachine } from "../../state-machine/machine.test-support.ts";
+import { addLeaseService } from "./lease-service.ts";
+import { OpenSessions } from "./open-sessions.ts";
 
 type Parts = Parameters<typeof addLeaseService>;
 type List = (call: object, callback: (error: unknown, page: LeasesResponse) => void) => void;

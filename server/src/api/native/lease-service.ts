@@ -1,22 +1,17 @@
 import { create } from "@bufbuild/protobuf";
-import {
-  grpcServiceDefinition,
-  LeaseService,
-  type LeasesResponse,
-  LeasesResponseSchema,
-} from "@quorate/proto";
-import { clientToMessage } from "../../codec/client-codec.js";
-import { outcomeOf } from "../../operations/errors.js";
-import type { LeasesPage } from "../../operations/leases/leases-page.js";
-import type { Operations } from "../../operations/operations.js";
-import { leaseAliasOf, leaseIdOf } from "../../state-machine/index.js";
-import { apiBounds } from "../bounds.js";
-import type { ServiceServer } from "../grpc/guarded-server.js";
-import { allBound } from "./history-binding.js";
-import { grpcHandlers, type Method, type MethodList, methodList } from "./method.js";
-import type { OpenSessions } from "./open-sessions.js";
-import { limitWithin } from "./requests.js";
-import { operationMethod, unary } from "./unary.js";
+import { grpcServiceDefinition, LeaseService, type LeasesResponse, LeasesResponseSchema } from "#proto";
+import { clientToMessage } from "../../codec/client-codec.ts";
+import { outcomeOf } from "../../operations/errors.ts";
+import type { LeasesPage } from "../../operations/leases/leases-page.ts";
+import type { Operations } from "../../operations/operations.ts";
+import { leaseAliasOf, leaseIdOf } from "../../state-machine/index.ts";
+import { apiBounds } from "../bounds.ts";
+import type { ServiceServer } from "../grpc/guarded-server.ts";
+import { allBound } from "./history-binding.ts";
+import { grpcHandlers, type Method, type MethodList, methodList } from "./method.ts";
+import type { OpenSessions } from "./open-sessions.ts";
+import { limitWithin } from "./requests.ts";
+import { operationMethod, unary } from "./unary.ts";
 
 /** Registers the Lease service on a gRPC server. */
 export function addLeaseService(

@@ -1,13 +1,13 @@
 import type { DescMethod, DescMethodUnary, MessageShape } from "@bufbuild/protobuf";
 import type { handleUnaryCall, UntypedServiceImplementation } from "@grpc/grpc-js";
-import type { Written } from "@quorate/proto";
-import type { Caller } from "../../operations/auth/callers.js";
-import type { Credentials } from "../../operations/auth/credentials.js";
-import { problemOf } from "../../operations/errors.js";
-import type { Client } from "../../operations/origin.js";
-import { credentialsOf } from "../grpc/credentials.js";
-import { callerOf, clientOf } from "../grpc/guarded-server.js";
-import { toGrpcError } from "./errors.js";
+import type { Written } from "#proto";
+import type { Caller } from "../../operations/auth/callers.ts";
+import type { Credentials } from "../../operations/auth/credentials.ts";
+import { problemOf } from "../../operations/errors.ts";
+import type { Client } from "../../operations/origin.ts";
+import { credentialsOf } from "../grpc/credentials.ts";
+import { callerOf, clientOf } from "../grpc/guarded-server.ts";
+import { toGrpcError } from "./errors.ts";
 
 /** An admitted unary call, from gRPC or from the console. */
 export interface UnaryCall<Request> {

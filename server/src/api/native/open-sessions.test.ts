@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { OpenSessions } from "./open-sessions.js";
+import { OpenSessions } from "./open-sessions.ts";
 
 it("waiting for sessions ends when the last one closes or the timeout expires", async () => {
   const sessions = new OpenSessions();

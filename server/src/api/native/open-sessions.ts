@@ -1,4 +1,4 @@
-import { apiBounds } from "../bounds.js";
+import { apiBounds } from "../bounds.ts";
 
 /**
  * Tracks a node's session streams and their client addresses. A stopping node uses it to wait for its clients

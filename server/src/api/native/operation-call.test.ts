@@ -1,4 +1,5 @@
 import { create } from "@bufbuild/protobuf";
+import { describe, expect, it, vi } from "vitest";
 import {
   Consistency,
   codecOf,
@@ -12,23 +13,23 @@ import {
   PutRequestSchema,
   RevokeRequestSchema,
   TxnRequestSchema,
-} from "@quorate/proto";
-import { describe, expect, it, vi } from "vitest";
-import { bounds } from "../../bounds.js";
-import { nodeBounds } from "../../node/bounds.js";
-import { HeldHistory } from "../../node/maintenance/held-history.js";
-import type { ReadCallback } from "../../node/requests/reads.js";
-import { RevisionWaits } from "../../node/requests/revision-waits.js";
-import { operationBounds } from "../../operations/bounds.js";
-import { unlimited } from "../../operations/limits/limiters.js";
-import { partialNode } from "../../operations/node.test-support.js";
-import { Operations } from "../../operations/operations.js";
-import { type Origin, RequestClient } from "../../operations/origin.js";
-import { authKey, authValue, GROWTH_STOPPED_BYTES } from "../../state-machine/index.js";
-import { put, TestMachine, txn } from "../../state-machine/machine.test-support.js";
-import { toWireError } from "./errors.js";
-import { execute } from "./operation-call.js";
-import type { OpResponse } from "./responses/responses.js";
+  wireErrorCode,
+} from "#proto";
+import { bounds } from "../../bounds.ts";
+import { nodeBounds } from "../../node/bounds.ts";
+import { HeldHistory } from "../../node/maintenance/held-history.ts";
+import type { ReadCallback } from "../../node/requests/reads.ts";
+import { RevisionWaits } from "../../node/requests/revision-waits.ts";
+import { operationBounds } from "../../operations/bounds.ts";
+import { unlimited } from "../../operations/limits/limiters.ts";
+import { partialNode } from "../../operations/node.test-support.ts";
+import { Operations } from "../../operations/operations.ts";
+import { type Origin, RequestClient } from "../../operations/origin.ts";
+import { authKey, authValue, GROWTH_STOPPED_BYTES } from "../../state-machine/index.ts";
+import { put, TestMachine, txn } from "../../state-machine/machine.test-support.ts";
+import { toWireError } from "./errors.ts";
+import { execute } from "./operation-call.ts";
+import type { OpResponse } from "./responses/responses.ts";
 
 const WAIT_MS = 700;
 
@@ -90,7 +91,7 @@ it("with space exhausted, new lease grants are rejected, but retried grants and 
     const answers: OpResponse[] = [];
     send(operations, operation, { ...unnumbered, sessionId, sequence }, (answer) => answers.push(answer));
     const [answer] = answers;
-    return answer?.case === "error" ? (ErrorCode[answer.value.code] ?? "") : (answer?.case ?? "");
+    return answer?.case === "error" ? (wireErrorCode(answer.value.code) ?? "") : (answer?.case ?? "");
   };
   const limitTo = (spaceBytesMax: number) =>
     t.run({ kind: "limits", spaceBytesMax, sessionResultBytesMax: 0 });
@@ -129,7 +130,7 @@ describe("a user who has used half of a cluster-wide limit", () => {
       const answers: OpResponse[] = [];
       send(operations, operation, { ...originFor(user), ...numbers }, (answer) => answers.push(answer));
       const [answer] = answers;
-      return answer?.case === "error" ? (ErrorCode[answer.value.code] ?? "") : (answer?.case ?? "");
+      return answer?.case === "error" ? (wireErrorCode(answer.value.code) ?? "") : (answer?.case ?? "");
     };
     const sessionOf = (user: string): number => {
       const granted = t.by(user, { kind: "grant", ttlMs: 60_000, lease: 0, session: true });
@@ -236,7 +237,7 @@ it("limits concurrent transactions that scan many keys, without blocking other t
   const answers: string[] = [];
   const ask = (asked: Operations, count: number): void =>
     send(asked, compares(count), unnumbered, (answer) => {
-      answers.push(answer.case === "error" ? (ErrorCode[answer.value.code] ?? "") : (answer.case ?? ""));
+      answers.push(answer.case === "error" ? (wireErrorCode(answer.value.code) ?? "") : (answer.case ?? ""));
     });
   for (const count of [3, 2, 1, 0]) ask(busy, count);
   expect(answers).toEqual(["TOO_LARGE", "OVERLOADED"]);

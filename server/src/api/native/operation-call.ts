@@ -6,15 +6,15 @@ import {
   type TimeToLiveRequest,
   type TxnRequest,
   type Fence as WireFence,
-} from "@quorate/proto";
-import { isProblem, type Problem, RequestError } from "../../operations/errors.js";
-import type { LeaseRequest, Mutation } from "../../operations/operation-request.js";
-import type { Operations } from "../../operations/operations.js";
-import type { Origin } from "../../operations/origin.js";
-import { keyOf } from "../../operations/path.js";
-import type { Freshness } from "../../operations/reads/key-reads.js";
-import { ResponseBudget } from "../../operations/reads/response-budget.js";
-import { leaseIdOf } from "../../state-machine/index.js";
+} from "#proto";
+import { isProblem, type Problem, RequestError } from "../../operations/errors.ts";
+import type { LeaseRequest, Mutation } from "../../operations/operation-request.ts";
+import type { Operations } from "../../operations/operations.ts";
+import type { Origin } from "../../operations/origin.ts";
+import { keyOf } from "../../operations/path.ts";
+import type { Freshness } from "../../operations/reads/key-reads.ts";
+import { ResponseBudget } from "../../operations/reads/response-budget.ts";
+import { leaseIdOf } from "../../state-machine/index.ts";
 import {
   revision,
   safeInteger,
@@ -25,15 +25,15 @@ import {
   toList,
   toPut,
   toTxn,
-} from "./requests.js";
-import { toCachedListResponse } from "./responses/list-response.js";
+} from "./requests.ts";
+import { toCachedListResponse } from "./responses/list-response.ts";
 import {
   type OpResponse,
   toGetResponse,
   toKeepAliveResponse,
   toResponse,
   toTimeToLiveResponse,
-} from "./responses/responses.js";
+} from "./responses/responses.ts";
 
 /** Called with an operation's response or error. */
 export type Reply = (response: OpResponse | Problem) => void;

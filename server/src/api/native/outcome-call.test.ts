@@ -1,13 +1,13 @@
-import { type OutcomeResponse, Verdict, type Written } from "@quorate/proto";
 import { describe, expect, it } from "vitest";
-import type { Done } from "../../node/requests/proposals.js";
-import { operationBounds } from "../../operations/bounds.js";
-import { partialNode } from "../../operations/node.test-support.js";
-import { Operations } from "../../operations/operations.js";
-import { noSecret } from "../../operations/session-secret.js";
-import { authKey, authValue, type Command } from "../../state-machine/index.js";
-import { del, put, range, TestMachine, txn } from "../../state-machine/machine.test-support.js";
-import { findOutcome, type OutcomeReply } from "./outcome-call.js";
+import { type OutcomeResponse, Verdict, type Written } from "#proto";
+import type { Done } from "../../node/requests/proposals.ts";
+import { operationBounds } from "../../operations/bounds.ts";
+import { partialNode } from "../../operations/node.test-support.ts";
+import { Operations } from "../../operations/operations.ts";
+import { noSecret } from "../../operations/session-secret.ts";
+import { authKey, authValue, type Command } from "../../state-machine/index.ts";
+import { del, put, range, TestMachine, txn } from "../../state-machine/machine.test-support.ts";
+import { findOutcome, type OutcomeReply } from "./outcome-call.ts";
 
 /** Queries an outcome from a state machine that applies commands immediately. */
 function ask(machine: TestMachine, sessionId: number, sequence: number, user = ""): OutcomeReply {

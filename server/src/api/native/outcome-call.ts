@@ -1,15 +1,15 @@
 import type { handleUnaryCall } from "@grpc/grpc-js";
-import { type OutcomeRequest, type OutcomeResponse, Verdict, type Written } from "@quorate/proto";
-import type { Failure } from "../../node/failure.js";
-import { type Problem, problemOf, RequestError } from "../../operations/errors.js";
-import type { Operations } from "../../operations/operations.js";
-import type { PresentedSecret } from "../../operations/session-secret.js";
-import { type ErrorResult, isWithdrawn, type Result } from "../../state-machine/index.js";
-import { secretIn } from "../grpc/credentials.js";
-import { callerOf } from "../grpc/guarded-server.js";
-import { toGrpcError, toWireError } from "./errors.js";
-import { safeInteger, toSessionId } from "./requests.js";
-import { toResponse } from "./responses/responses.js";
+import { type OutcomeRequest, type OutcomeResponse, Verdict, type Written } from "#proto";
+import type { Failure } from "../../node/failure.ts";
+import { type Problem, problemOf, RequestError } from "../../operations/errors.ts";
+import type { Operations } from "../../operations/operations.ts";
+import type { PresentedSecret } from "../../operations/session-secret.ts";
+import { type ErrorResult, isWithdrawn, type Result } from "../../state-machine/index.ts";
+import { secretIn } from "../grpc/credentials.ts";
+import { callerOf } from "../grpc/guarded-server.ts";
+import { toGrpcError, toWireError } from "./errors.ts";
+import { safeInteger, toSessionId } from "./requests.ts";
+import { toResponse } from "./responses/responses.ts";
 
 /** The outcome of a mutation, or why it is not known. */
 export type OutcomeReply =

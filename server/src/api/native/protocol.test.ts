@@ -12,6 +12,7 @@ import {
   status,
   type UntypedServiceImplementation,
 } from "@grpc/grpc-js";
+import { expect, it, vi } from "vitest";
 import {
   AuthService,
   GetRequestSchema,
@@ -20,23 +21,22 @@ import {
   KVService,
   LeaseService,
   WatchService,
-} from "@quorate/proto";
-import { expect, it, vi } from "vitest";
-import { eventually } from "../../../../test/eventually.js";
-import { bounds } from "../../bounds.js";
-import { HeldHistory } from "../../node/maintenance/held-history.js";
-import { type Caller, type Callers, type IdentifyingNode, nobody } from "../../operations/auth/callers.js";
-import type { Credentials } from "../../operations/auth/credentials.js";
-import { Guard } from "../../operations/auth/guard.js";
-import { RequestError } from "../../operations/errors.js";
-import { Limiters } from "../../operations/limits/limiters.js";
-import { partialNode } from "../../operations/node.test-support.js";
-import { Audit, type AuditRecord } from "../../operations/observers/audit.js";
-import { Operations } from "../../operations/operations.js";
-import { put, TestMachine } from "../../state-machine/machine.test-support.js";
-import { clientOf, guardedServer } from "../grpc/guarded-server.js";
-import { quorateProtocol } from "./protocol.js";
-import { unary } from "./unary.js";
+} from "#proto";
+import { eventually } from "../../../../test/eventually.ts";
+import { bounds } from "../../bounds.ts";
+import { HeldHistory } from "../../node/maintenance/held-history.ts";
+import { type Caller, type Callers, type IdentifyingNode, nobody } from "../../operations/auth/callers.ts";
+import type { Credentials } from "../../operations/auth/credentials.ts";
+import { Guard } from "../../operations/auth/guard.ts";
+import { RequestError } from "../../operations/errors.ts";
+import { Limiters } from "../../operations/limits/limiters.ts";
+import { partialNode } from "../../operations/node.test-support.ts";
+import { Audit, type AuditRecord } from "../../operations/observers/audit.ts";
+import { Operations } from "../../operations/operations.ts";
+import { put, TestMachine } from "../../state-machine/machine.test-support.ts";
+import { clientOf, guardedServer } from "../grpc/guarded-server.ts";
+import { quorateProtocol } from "./protocol.ts";
+import { unary } from "./unary.ts";
 
 const freshness = { isCaughtUp: true };
 const checkAddress = () => undefined;

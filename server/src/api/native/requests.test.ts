@@ -1,4 +1,5 @@
 import { create } from "@bufbuild/protobuf";
+import { describe, expect, it } from "vitest";
 import {
   CompareSchema,
   FenceSchema,
@@ -8,13 +9,12 @@ import {
   LockKind,
   PutRequestSchema,
   TxnRequestSchema,
-} from "@quorate/proto";
-import { describe, expect, it } from "vitest";
-import { bounds } from "../../bounds.js";
-import { checkedGrant } from "../../operations/limits/mutation-bounds.js";
-import type { Txn } from "../../state-machine/index.js";
-import { put, TestMachine } from "../../state-machine/machine.test-support.js";
-import { toFence, toGet, toGrant, toList, toPut, toTxn } from "./requests.js";
+} from "#proto";
+import { bounds } from "../../bounds.ts";
+import { checkedGrant } from "../../operations/limits/mutation-bounds.ts";
+import type { Txn } from "../../state-machine/index.ts";
+import { put, TestMachine } from "../../state-machine/machine.test-support.ts";
+import { toFence, toGet, toGrant, toList, toPut, toTxn } from "./requests.ts";
 
 type Target = "version" | "createRevision" | "modRevision" | "leaseId";
 

@@ -10,15 +10,15 @@ import {
   type TxnOperation as TxnOperationRequest,
   type TxnRequest,
   Relation as WireRelation,
-} from "@quorate/proto";
-import { bounds } from "../../bounds.js";
-import { withoutEtcdQueueChecks } from "../../codec/etcd-queue-checks.js";
-import { lockKinds } from "../../codec/operation-codec.js";
-import { BYTE_KEYS } from "../../operations/byte-keys.js";
-import { RequestError } from "../../operations/errors.js";
-import { checkedPutTtl } from "../../operations/limits/mutation-bounds.js";
-import { directoryKeyOf, keyOf } from "../../operations/path.js";
-import { keyRange, listRange, storeRange } from "../../operations/ranges.js";
+} from "#proto";
+import { bounds } from "../../bounds.ts";
+import { withoutEtcdQueueChecks } from "../../codec/etcd-queue-checks.ts";
+import { lockKinds } from "../../codec/operation-codec.ts";
+import { BYTE_KEYS } from "../../operations/byte-keys.ts";
+import { RequestError } from "../../operations/errors.ts";
+import { checkedPutTtl } from "../../operations/limits/mutation-bounds.ts";
+import { directoryKeyOf, keyOf } from "../../operations/path.ts";
+import { keyRange, listRange, storeRange } from "../../operations/ranges.ts";
 import {
   type Compare,
   type DeleteRange,
@@ -32,7 +32,7 @@ import {
   type Relation,
   type Txn,
   type TxnOperation,
-} from "../../state-machine/index.js";
+} from "../../state-machine/index.ts";
 
 /** Converts a put request to a state machine command. */
 export function toPut(request: PutRequest): Put {

@@ -1,7 +1,7 @@
 import { PassThrough } from "node:stream";
 import { expect, it, vi } from "vitest";
-import { apiBounds } from "../bounds.js";
-import { SessionIntake } from "./session-intake.js";
+import { apiBounds } from "../bounds.ts";
+import { SessionIntake } from "./session-intake.ts";
 
 const half = apiBounds.sessionQueuedBytesMax / 2;
 

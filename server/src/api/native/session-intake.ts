@@ -1,5 +1,5 @@
-import type { WriteBacklog } from "../../operations/origin.js";
-import { apiBounds } from "../bounds.js";
+import type { WriteBacklog } from "../../operations/origin.ts";
+import { apiBounds } from "../bounds.ts";
 
 /** The readable side of a stream. */
 interface Pausable {

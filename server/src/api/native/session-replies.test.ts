@@ -1,9 +1,9 @@
 import { expect, it, vi } from "vitest";
-import { eventuallyPasses } from "../../../../test/eventually.js";
-import { bounds } from "../../bounds.js";
-import { RequestError } from "../../operations/errors.js";
-import { UnsentBytes } from "../../operations/limits/unsent-bytes.js";
-import { SessionReplies } from "./session-replies.js";
+import { eventuallyPasses } from "../../../../test/eventually.ts";
+import { bounds } from "../../bounds.ts";
+import { RequestError } from "../../operations/errors.ts";
+import { UnsentBytes } from "../../operations/limits/unsent-bytes.ts";
+import { SessionReplies } from "./session-replies.ts";
 
 it("reads queued behind a slow client run over several event-loop iterations, even if their responses are short", async () => {
   const sent: (() => void)[] = [];

@@ -1,13 +1,13 @@
-import type { OperationResult, SessionReply, Written } from "@quorate/proto";
-import { bounds } from "../../bounds.js";
-import type { Problem } from "../../operations/errors.js";
-import type { UnsentBytes } from "../../operations/limits/unsent-bytes.js";
-import { apiBounds } from "../bounds.js";
-import { Outflow, type ReplyMemory, type ReplyStream } from "../grpc/outflow.js";
-import { toWireError } from "./errors.js";
-import type { History } from "./history-binding.js";
-import { responseBytes } from "./responses/response-bytes.js";
-import type { OpResponse } from "./responses/responses.js";
+import type { OperationResult, SessionReply, Written } from "#proto";
+import { bounds } from "../../bounds.ts";
+import type { Problem } from "../../operations/errors.ts";
+import type { UnsentBytes } from "../../operations/limits/unsent-bytes.ts";
+import { apiBounds } from "../bounds.ts";
+import { Outflow, type ReplyMemory, type ReplyStream } from "../grpc/outflow.ts";
+import { toWireError } from "./errors.ts";
+import type { History } from "./history-binding.ts";
+import { responseBytes } from "./responses/response-bytes.ts";
+import type { OpResponse } from "./responses/responses.ts";
 
 /** A message from the server on a session stream. */
 export type Reply = Written<SessionReply>;

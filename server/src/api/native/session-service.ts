@@ -7,31 +7,31 @@ import {
   type SessionWelcome,
   type SizeLimits,
   type StreamHeartbeat,
-} from "@quorate/proto";
-import { overloaded, stopping } from "../../node/failure.js";
-import type { Caller, Callers } from "../../operations/auth/callers.js";
-import { type Problem, problemOf, RequestError } from "../../operations/errors.js";
-import type { Limiter } from "../../operations/limits/limiters.js";
-import { requestLimitsOf } from "../../operations/limits/mutation-limits.js";
-import type { Reservation } from "../../operations/limits/response-memory.js";
-import { LoadSource, printableName } from "../../operations/load-source.js";
-import type { NodeInfo } from "../../operations/node-info.js";
-import type { Operations } from "../../operations/operations.js";
-import type { Client } from "../../operations/origin.js";
-import type { LostRevisions } from "../../operations/sessions/lost-revisions.js";
-import { apiBounds } from "../bounds.js";
-import { secretIn } from "../grpc/credentials.js";
-import { onRequestBytes, pingClient } from "../grpc/direct-writes.js";
-import { callerOf, type ServiceServer } from "../grpc/guarded-server.js";
-import { toGrpcError } from "./errors.js";
-import type { Heartbeats, WaitingStream } from "./heartbeats.js";
-import { boundToHistory, problemOfHistory } from "./history-binding.js";
-import { OpenSessions } from "./open-sessions.js";
-import { execute } from "./operation-call.js";
-import { outcomeCall } from "./outcome-call.js";
-import { toSessionId } from "./requests.js";
-import { SessionIntake } from "./session-intake.js";
-import { type Reply, SessionReplies } from "./session-replies.js";
+} from "#proto";
+import { overloaded, stopping } from "../../node/failure.ts";
+import type { Caller, Callers } from "../../operations/auth/callers.ts";
+import { type Problem, problemOf, RequestError } from "../../operations/errors.ts";
+import type { Limiter } from "../../operations/limits/limiters.ts";
+import { requestLimitsOf } from "../../operations/limits/mutation-limits.ts";
+import type { Reservation } from "../../operations/limits/response-memory.ts";
+import { LoadSource, printableName } from "../../operations/load-source.ts";
+import type { NodeInfo } from "../../operations/node-info.ts";
+import type { Operations } from "../../operations/operations.ts";
+import type { Client } from "../../operations/origin.ts";
+import type { LostRevisions } from "../../operations/sessions/lost-revisions.ts";
+import { apiBounds } from "../bounds.ts";
+import { secretIn } from "../grpc/credentials.ts";
+import { onRequestBytes, pingClient } from "../grpc/direct-writes.ts";
+import { callerOf, type ServiceServer } from "../grpc/guarded-server.ts";
+import { toGrpcError } from "./errors.ts";
+import type { Heartbeats, WaitingStream } from "./heartbeats.ts";
+import { boundToHistory, problemOfHistory } from "./history-binding.ts";
+import { OpenSessions } from "./open-sessions.ts";
+import { execute } from "./operation-call.ts";
+import { outcomeCall } from "./outcome-call.ts";
+import { toSessionId } from "./requests.ts";
+import { SessionIntake } from "./session-intake.ts";
+import { type Reply, SessionReplies } from "./session-replies.ts";
 
 type Call = ServerDuplexStream<SessionRequest, Reply>;
 

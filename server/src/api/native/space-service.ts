@@ -11,16 +11,16 @@ import {
   SetQuotaResponseSchema,
   SpaceService,
   StatResponseSchema,
-} from "@quorate/proto";
-import { errorOf, outcomeOf } from "../../operations/errors.js";
-import type { Operations, SubtreeSpace } from "../../operations/operations.js";
-import { directoryKeyOf, directoryPathOf, pathOf } from "../../operations/path.js";
-import { permittedNames } from "../../operations/reads/permitted-names.js";
-import type { Key, QuotaUsage, SetQuota } from "../../state-machine/index.js";
-import type { ServiceServer } from "../grpc/guarded-server.js";
-import { allBound } from "./history-binding.js";
-import { grpcHandlers, type Method, type MethodList, methodList, type UnaryCall } from "./method.js";
-import { safeInteger, toFence, toList } from "./requests.js";
+} from "#proto";
+import { errorOf, outcomeOf } from "../../operations/errors.ts";
+import type { Operations, SubtreeSpace } from "../../operations/operations.ts";
+import { directoryKeyOf, directoryPathOf, pathOf } from "../../operations/path.ts";
+import { permittedNames } from "../../operations/reads/permitted-names.ts";
+import type { Key, QuotaUsage, SetQuota } from "../../state-machine/index.ts";
+import type { ServiceServer } from "../grpc/guarded-server.ts";
+import { allBound } from "./history-binding.ts";
+import { grpcHandlers, type Method, type MethodList, methodList, type UnaryCall } from "./method.ts";
+import { safeInteger, toFence, toList } from "./requests.ts";
 
 /** Registers the RPCs for subtree sizes and quotas on a gRPC server. */
 export function addSpaceService(

@@ -10,6 +10,8 @@ import {
   type StatusObject,
   status,
 } from "@grpc/grpc-js";
+import { pino } from "pino";
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import {
   ErrorCode,
   grpcServiceDefinition,
@@ -21,23 +23,22 @@ import {
   type WatchRequest,
   WatchRequestSchema,
   WatchService,
-} from "@quorate/proto";
-import { pino } from "pino";
-import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { eventually, eventuallyPasses } from "../../../../test/eventually.js";
-import { bounds } from "../../bounds.js";
-import { nodeBounds } from "../../node/bounds.js";
-import { noQuorum } from "../../node/failure.js";
-import { HeldHistory } from "../../node/maintenance/held-history.js";
-import type { Done } from "../../node/requests/proposals.js";
-import type { ReadCallback } from "../../node/requests/reads.js";
-import { WatchHub } from "../../node/watches/watch-hub.js";
-import { Callers } from "../../operations/auth/callers.js";
-import { Guard } from "../../operations/auth/guard.js";
-import { operationBounds } from "../../operations/bounds.js";
-import { partialNode } from "../../operations/node.test-support.js";
-import { Operations } from "../../operations/operations.js";
-import { LostRevisions } from "../../operations/sessions/lost-revisions.js";
+  wireErrorCode,
+} from "#proto";
+import { eventually, eventuallyPasses } from "../../../../test/eventually.ts";
+import { bounds } from "../../bounds.ts";
+import { nodeBounds } from "../../node/bounds.ts";
+import { noQuorum } from "../../node/failure.ts";
+import { HeldHistory } from "../../node/maintenance/held-history.ts";
+import type { Done } from "../../node/requests/proposals.ts";
+import type { ReadCallback } from "../../node/requests/reads.ts";
+import { WatchHub } from "../../node/watches/watch-hub.ts";
+import { Callers } from "../../operations/auth/callers.ts";
+import { Guard } from "../../operations/auth/guard.ts";
+import { operationBounds } from "../../operations/bounds.ts";
+import { partialNode } from "../../operations/node.test-support.ts";
+import { Operations } from "../../operations/operations.ts";
+import { LostRevisions } from "../../operations/sessions/lost-revisions.ts";
 import {
   authKey,
   authValue,
@@ -45,14 +46,14 @@ import {
   type CommandBody,
   finish,
   type Range,
-} from "../../state-machine/index.js";
-import { put, TestMachine } from "../../state-machine/machine.test-support.js";
-import { apiBounds } from "../bounds.js";
-import * as directWrites from "../grpc/direct-writes.js";
-import { Heartbeats } from "./heartbeats.js";
-import type { OpenSessions } from "./open-sessions.js";
-import { addSessionService } from "./session-service.js";
-import { addWatchService } from "./watch-service.js";
+} from "../../state-machine/index.ts";
+import { put, TestMachine } from "../../state-machine/machine.test-support.ts";
+import { apiBounds } from "../bounds.ts";
+import * as directWrites from "../grpc/direct-writes.ts";
+import { Heartbeats } from "./heartbeats.ts";
+import type { OpenSessions } from "./open-sessions.ts";
+import { addSessionService } from "./session-service.ts";
+import { addWatchService } from "./watch-service.ts";
 
 const MIB = 1_048_576;
 /**
@@ -363,7 +364,7 @@ describe("a watch stream", () => {
     call.write(from(3n, "aa"));
     await eventually(() => replies.length === 3);
     const codes = replies.map(({ reply }) =>
-      reply.case === "ended" ? ErrorCode[reply.value.error?.code ?? 0] : reply.case,
+      reply.case === "ended" ? wireErrorCode(reply.value.error?.code ?? 0) : reply.case,
     );
     expect(codes).toEqual(["UNAVAILABLE", "HISTORY_CHANGED", "created"]);
     expect(replies[2]?.historyId).toBe("aa");
@@ -763,7 +764,7 @@ describe("a session stream", () => {
     const answers: [bigint, string | undefined][] = [];
     call.on("data", ({ results }: SessionReply) => {
       for (const { sequence, result } of results) {
-        answers.push([sequence, result.case === "error" ? ErrorCode[result.value.code] : result.case]);
+        answers.push([sequence, result.case === "error" ? wireErrorCode(result.value.code) : result.case]);
       }
     });
     const waiting: ReadCallback[] = [];

@@ -1,14 +1,14 @@
 import { create } from "@bufbuild/protobuf";
 import { Metadata, type ServerUnaryCall, type ServiceError } from "@grpc/grpc-js";
-import { GrantRequestSchema, ListRequestSchema, RevokeRequestSchema } from "@quorate/proto";
 import { describe, expect, it, vi } from "vitest";
-import { eventually } from "../../../../test/eventually.js";
-import { bounds } from "../../bounds.js";
-import { HeldHistory } from "../../node/maintenance/held-history.js";
-import { partialNode } from "../../operations/node.test-support.js";
-import { Operations } from "../../operations/operations.js";
-import { put, TestMachine } from "../../state-machine/machine.test-support.js";
-import { unary } from "./unary.js";
+import { GrantRequestSchema, ListRequestSchema, RevokeRequestSchema } from "#proto";
+import { eventually } from "../../../../test/eventually.ts";
+import { bounds } from "../../bounds.ts";
+import { HeldHistory } from "../../node/maintenance/held-history.ts";
+import { partialNode } from "../../operations/node.test-support.ts";
+import { Operations } from "../../operations/operations.ts";
+import { put, TestMachine } from "../../state-machine/machine.test-support.ts";
+import { unary } from "./unary.ts";
 
 /** Creates the handlers for a node that applies commands immediately. */
 function served() {

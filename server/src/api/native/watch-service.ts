@@ -8,33 +8,33 @@ import {
   type WatchRequest,
   WatchService,
   type Written,
-} from "@quorate/proto";
-import type { WatchSpec } from "../../node/watches/watch.js";
-import type { Guard } from "../../operations/auth/guard.js";
-import { BYTE_KEYS, firstKey } from "../../operations/byte-keys.js";
-import { type Problem, problemOf, RequestError } from "../../operations/errors.js";
-import type { Operations } from "../../operations/operations.js";
-import { directoryKeyOf, keyOf } from "../../operations/path.js";
+} from "#proto";
+import type { WatchSpec } from "../../node/watches/watch.ts";
+import type { Guard } from "../../operations/auth/guard.ts";
+import { BYTE_KEYS, firstKey } from "../../operations/byte-keys.ts";
+import { type Problem, problemOf, RequestError } from "../../operations/errors.ts";
+import type { Operations } from "../../operations/operations.ts";
+import { directoryKeyOf, keyOf } from "../../operations/path.ts";
 import type {
   ClientWatch,
   ClientWatches,
   ClientWatchSink,
   WatchStream,
-} from "../../operations/watches/client-watches.js";
-import { WatchAccess } from "../../operations/watches/watch-access.js";
-import type { Change, Entry } from "../../state-machine/index.js";
-import { parentOf } from "../../state-machine/index.js";
-import { acceptEncodedMessages, tolerateSlowReader } from "../grpc/direct-writes.js";
-import type { EncodedMessage } from "../grpc/encoded-message.js";
-import { callerOf, type ServiceServer } from "../grpc/guarded-server.js";
-import { Outflow } from "../grpc/outflow.js";
-import type { SharedEncodings } from "../grpc/shared-encodings.js";
-import { toGrpcError, toWireError } from "./errors.js";
-import type { Heartbeats, WaitingStream } from "./heartbeats.js";
-import { type History, problemOfHistory } from "./history-binding.js";
-import { HolderProgress, type HolderWatch } from "./holder-progress.js";
-import { revision, toLockMode } from "./requests.js";
-import { WatchOutflow } from "./responses/watch-outflow.js";
+} from "../../operations/watches/client-watches.ts";
+import { WatchAccess } from "../../operations/watches/watch-access.ts";
+import type { Change, Entry } from "../../state-machine/index.ts";
+import { parentOf } from "../../state-machine/index.ts";
+import { acceptEncodedMessages, tolerateSlowReader } from "../grpc/direct-writes.ts";
+import type { EncodedMessage } from "../grpc/encoded-message.ts";
+import { callerOf, type ServiceServer } from "../grpc/guarded-server.ts";
+import { Outflow } from "../grpc/outflow.ts";
+import type { SharedEncodings } from "../grpc/shared-encodings.ts";
+import { toGrpcError, toWireError } from "./errors.ts";
+import type { Heartbeats, WaitingStream } from "./heartbeats.ts";
+import { type History, problemOfHistory } from "./history-binding.ts";
+import { HolderProgress, type HolderWatch } from "./holder-progress.ts";
+import { revision, toLockMode } from "./requests.ts";
+import { WatchOutflow } from "./responses/watch-outflow.ts";
 
 type Reply = Written<WatchReply> | EncodedMessage;
 type Call = ServerDuplexStream<WatchRequest, Reply>;

@@ -1,7 +1,7 @@
-import type { AdmissionState } from "../../transport/handshake.js";
-import type { MemberList } from "../members/member-list.js";
-import type { NodeOptions } from "../node-options.js";
-import type { StartCheck } from "./start-check.js";
+import type { AdmissionState } from "../../transport/handshake.ts";
+import type { MemberList } from "../members/member-list.ts";
+import type { NodeOptions } from "../node-options.ts";
+import type { StartCheck } from "./start-check.ts";
 
 /**
  * Returns the data that the peer port needs to admit callers. `waitReason` is the reason why the node is not

@@ -1,12 +1,12 @@
 import type { Logger } from "pino";
-import { UnusableDataDirectory } from "../../storage/errors.js";
-import type { Identity } from "../../storage/identity/identity-file.js";
-import { addAdvice, memberLabel, replaceAdvice } from "../../storage/identity/member-advice.js";
-import { introduceTo } from "../../transport/acquaint-call.js";
-import type { Dialling } from "../../transport/dialling.js";
-import { type Handshake, reportsRemoval } from "../../transport/handshake.js";
-import { callProblem } from "../../transport/peer-channel.js";
-import type { PeerAddress } from "../../transport/peers.js";
+import { UnusableDataDirectory } from "../../storage/errors.ts";
+import type { Identity } from "../../storage/identity/identity-file.ts";
+import { addAdvice, memberLabel, replaceAdvice } from "../../storage/identity/member-advice.ts";
+import { introduceTo } from "../../transport/acquaint-call.ts";
+import type { Dialling } from "../../transport/dialling.ts";
+import { type Handshake, reportsRemoval } from "../../transport/handshake.ts";
+import { callProblem } from "../../transport/peer-channel.ts";
+import type { PeerAddress } from "../../transport/peers.ts";
 
 /** Initial and maximum delay, in milliseconds, before retrying an unresponsive member. */
 const RETRY_MIN_MS = 50;

@@ -1,8 +1,8 @@
 import { create } from "@bufbuild/protobuf";
-import { DiscoverResponseSchema, EnrollRequestSchema } from "@quorate/proto";
 import { expect, it } from "vitest";
-import { memberIdOf } from "../members/first-members.js";
-import { EnrollmentGate } from "./enrollment-gate.js";
+import { DiscoverResponseSchema, EnrollRequestSchema } from "#proto";
+import { memberIdOf } from "../members/first-members.ts";
+import { EnrollmentGate } from "./enrollment-gate.ts";
 
 const installation = { clusterIds: [9n], scope: "prod" };
 /** Member 2 has data, 3 has just been added, and 7 was removed. */

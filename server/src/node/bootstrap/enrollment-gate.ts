@@ -1,9 +1,9 @@
-import type { DiscoverResponse, EnrollRequest } from "@quorate/proto";
-import type { MemberAddress } from "../../options/addresses.js";
-import { callProblem } from "../../transport/peer-channel.js";
-import { isFirstMember } from "../members/first-members.js";
-import type { MemberList } from "../members/member-list.js";
-import { type Installation, mismatchOf } from "./installation.js";
+import type { DiscoverResponse, EnrollRequest } from "#proto";
+import type { MemberAddress } from "../../options/addresses.ts";
+import { callProblem } from "../../transport/peer-channel.ts";
+import { isFirstMember } from "../members/first-members.ts";
+import type { MemberList } from "../members/member-list.ts";
+import { type Installation, mismatchOf } from "./installation.ts";
 
 /** The dependencies of `EnrollmentGate`. */
 export interface EnrollmentGateParts {

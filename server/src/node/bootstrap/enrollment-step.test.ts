@@ -1,7 +1,7 @@
 import { create } from "@bufbuild/protobuf";
-import { DiscoverResponseSchema } from "@quorate/proto";
 import { expect, it } from "vitest";
-import { nextStep } from "./enrollment-step.js";
+import { DiscoverResponseSchema } from "#proto";
+import { nextStep } from "./enrollment-step.ts";
 
 const node = (name: string, fields = {}) => ({
   address: `${name}:1`,

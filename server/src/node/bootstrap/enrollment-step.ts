@@ -1,4 +1,4 @@
-import type { DiscoverResponse } from "@quorate/proto";
+import type { DiscoverResponse } from "#proto";
 
 /** The result of contacting a node of this installation: its description, or the problem. */
 export interface Contact {

@@ -1,5 +1,5 @@
-import type { ServerOptions } from "../../options/server-options.js";
-import { type DataDirectory, retiredDataIn } from "../../storage/data-directory.js";
+import type { ServerOptions } from "../../options/server-options.ts";
+import { type DataDirectory, retiredDataIn } from "../../storage/data-directory.ts";
 
 /**
  * Returns why a founding member with an empty directory must not form a new cluster; undefined if it may. A

@@ -1,25 +1,25 @@
 import type { Logger } from "pino";
-import { ConfigurationError } from "../../options/configuration-error.js";
-import { CLUSTER_TOKEN_DEFAULT, type ServerOptions } from "../../options/server-options.js";
-import { idText } from "../../raft/index.js";
-import { type DataDirectory, emptyDataDirectory } from "../../storage/data-directory.js";
-import { UnusableDataDirectory } from "../../storage/errors.js";
-import type { Identity } from "../../storage/identity/identity-file.js";
+import { ConfigurationError } from "../../options/configuration-error.ts";
+import { CLUSTER_TOKEN_DEFAULT, type ServerOptions } from "../../options/server-options.ts";
+import { idText } from "../../raft/index.ts";
+import { type DataDirectory, emptyDataDirectory } from "../../storage/data-directory.ts";
+import { UnusableDataDirectory } from "../../storage/errors.ts";
+import type { Identity } from "../../storage/identity/identity-file.ts";
 import {
   addAdvice,
   disownedError,
   memberLabel,
   replaceAdvice,
-} from "../../storage/identity/member-advice.js";
-import type { Dialling } from "../../transport/dialling.js";
-import { NONCES_MAX, startText } from "../../transport/start-lineage.js";
-import { clusterIdOf, memberIdOf } from "../members/first-members.js";
-import { needsEnrollment } from "./enrollment.js";
-import { foundingObstacle } from "./founding.js";
-import { newIncarnation, newNonce } from "./incarnation.js";
-import { joinCluster } from "./joining.js";
-import { surplusReason } from "./restored-start.js";
-import { checkNoSurvivorSeen } from "./survivor-check.js";
+} from "../../storage/identity/member-advice.ts";
+import type { Dialling } from "../../transport/dialling.ts";
+import { NONCES_MAX, startText } from "../../transport/start-lineage.ts";
+import { clusterIdOf, memberIdOf } from "../members/first-members.ts";
+import { needsEnrollment } from "./enrollment.ts";
+import { foundingObstacle } from "./founding.ts";
+import { newIncarnation, newNonce } from "./incarnation.ts";
+import { joinCluster } from "./joining.ts";
+import { surplusReason } from "./restored-start.ts";
+import { checkNoSurvivorSeen } from "./survivor-check.ts";
 
 /** Creates the identity of an initial member of a new cluster. */
 function founderIdentity(options: ServerOptions): Identity {

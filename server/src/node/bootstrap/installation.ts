@@ -1,6 +1,6 @@
-import type { DiscoverResponse } from "@quorate/proto";
-import type { ServerOptions } from "../../options/server-options.js";
-import { clusterIdOf } from "../members/first-members.js";
+import type { DiscoverResponse } from "#proto";
+import type { ServerOptions } from "../../options/server-options.ts";
+import { clusterIdOf } from "../members/first-members.ts";
 
 /** The settings that identify an installation. A node without data has only its options to compare. */
 export type Installation = Pick<DiscoverResponse, "clusterIds" | "scope">;

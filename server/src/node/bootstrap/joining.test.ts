@@ -3,19 +3,19 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { create } from "@bufbuild/protobuf";
 import { type handleUnaryCall, Server, ServerCredentials } from "@grpc/grpc-js";
+import { pino } from "pino";
+import { afterEach, expect, it } from "vitest";
 import {
   ClusterService,
   grpcServiceDefinition,
   type JoinRequest,
   type JoinResponse,
   JoinResponseSchema,
-} from "@quorate/proto";
-import { pino } from "pino";
-import { afterEach, expect, it } from "vitest";
-import { openDataDirectory } from "../../storage/data-directory.js";
-import { plainDialling } from "../../transport/dialling.js";
-import { recordStart, withNewStart } from "./identity.js";
-import { joinCluster } from "./joining.js";
+} from "#proto";
+import { openDataDirectory } from "../../storage/data-directory.ts";
+import { plainDialling } from "../../transport/dialling.ts";
+import { recordStart, withNewStart } from "./identity.ts";
+import { joinCluster } from "./joining.ts";
 
 const logger = pino({ level: "silent" });
 const folder = mkdtempSync(join(tmpdir(), "quorate-joining-"));

@@ -11,12 +11,12 @@
 // 3. They cannot while it is down. So until it has a second voter, it also waits at later starts, but only for
 //    nodes that can serve: one old machine that returns stops nobody. Once it waits, it does so until all have
 //    stopped, or it would displace their cluster when one of them restarts.
-import type { ServerOptions } from "../../options/server-options.js";
-import type { Member } from "../../raft/index.js";
-import type { Identity } from "../../storage/identity/identity-file.js";
-import type { Dialling } from "../../transport/dialling.js";
-import { discover } from "../../transport/enrollment-calls.js";
-import { installationOf, mismatchOf } from "./installation.js";
+import type { ServerOptions } from "../../options/server-options.ts";
+import type { Member } from "../../raft/index.ts";
+import type { Identity } from "../../storage/identity/identity-file.ts";
+import type { Dialling } from "../../transport/dialling.ts";
+import { discover } from "../../transport/enrollment-calls.ts";
+import { installationOf, mismatchOf } from "./installation.ts";
 
 /** The options that list the nodes of an installation. */
 type InstallationOptions = Pick<

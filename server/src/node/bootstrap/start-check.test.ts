@@ -1,6 +1,6 @@
 import { setImmediate } from "node:timers/promises";
 import { expect, it } from "vitest";
-import { StartCheck } from "./start-check.js";
+import { StartCheck } from "./start-check.ts";
 
 const known = { number: 3, nonce: "aa", before: [] };
 const caller = { number: 4, nonce: "bb", before: ["aa"] };

@@ -1,4 +1,4 @@
-import { type StartLineage, type StartVerdict, startText } from "../../transport/start-lineage.js";
+import { type StartLineage, type StartVerdict, startText } from "../../transport/start-lineage.ts";
 
 /** The dependencies of `StartCheck`. */
 export interface StartCheckParts {

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { replaces } from "./successor-check.js";
+import { replaces } from "./successor-check.ts";
 
 /** A history, followed by those that it continues. */
 const history = ([historyId, ...continues]: string) => ({ historyId, continues });

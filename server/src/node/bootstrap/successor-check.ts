@@ -6,13 +6,13 @@
 // 2. It stops only for a cluster that can serve, and never for one that its own has replaced.
 // 3. It does not wait for the answers, which a dead member would delay. One that runs responds long before
 //    the first election.
-import type { DiscoverResponse } from "@quorate/proto";
-import type { StateMachine } from "../../state-machine/index.js";
-import { UnusableDataDirectory } from "../../storage/errors.js";
-import type { Dialling } from "../../transport/dialling.js";
-import { discover } from "../../transport/enrollment-calls.js";
-import type { MemberList } from "../members/member-list.js";
-import { type Installation, mismatchOf } from "./installation.js";
+import type { DiscoverResponse } from "#proto";
+import type { StateMachine } from "../../state-machine/index.ts";
+import { UnusableDataDirectory } from "../../storage/errors.ts";
+import type { Dialling } from "../../transport/dialling.ts";
+import { discover } from "../../transport/enrollment-calls.ts";
+import type { MemberList } from "../members/member-list.ts";
+import { type Installation, mismatchOf } from "./installation.ts";
 
 /** What a node knows of its cluster. */
 interface Cluster {

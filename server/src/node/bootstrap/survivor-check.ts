@@ -1,14 +1,14 @@
 import { existsSync, readFileSync } from "node:fs";
-import type { DataDirectory } from "../../storage/data-directory.js";
-import { writeDurably } from "../../storage/durable-file.js";
-import { UnusableDataDirectory } from "../../storage/errors.js";
-import type { Identity } from "../../storage/identity/identity-file.js";
-import { memberLabel, replaceAdvice } from "../../storage/identity/member-advice.js";
-import { introduceTo } from "../../transport/acquaint-call.js";
-import type { Dialling } from "../../transport/dialling.js";
-import { discover } from "../../transport/enrollment-calls.js";
-import { type Handshake, reportsRemoval } from "../../transport/handshake.js";
-import type { MemberList } from "../members/member-list.js";
+import type { DataDirectory } from "../../storage/data-directory.ts";
+import { writeDurably } from "../../storage/durable-file.ts";
+import { UnusableDataDirectory } from "../../storage/errors.ts";
+import type { Identity } from "../../storage/identity/identity-file.ts";
+import { memberLabel, replaceAdvice } from "../../storage/identity/member-advice.ts";
+import { introduceTo } from "../../transport/acquaint-call.ts";
+import type { Dialling } from "../../transport/dialling.ts";
+import { discover } from "../../transport/enrollment-calls.ts";
+import { type Handshake, reportsRemoval } from "../../transport/handshake.ts";
+import type { MemberList } from "../members/member-list.ts";
 
 /** The dependencies of the survivor check. */
 export interface SurvivorCheckParts {

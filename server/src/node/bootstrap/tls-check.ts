@@ -1,9 +1,9 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { ConfigurationError } from "../../options/configuration-error.js";
-import { isReachable } from "../../options/open-ports.js";
-import type { ServerOptions } from "../../options/server-options.js";
-import { TLS_FILE } from "../../storage/data-directory.js";
+import { ConfigurationError } from "../../options/configuration-error.ts";
+import { isReachable } from "../../options/open-ports.ts";
+import type { ServerOptions } from "../../options/server-options.ts";
+import { TLS_FILE } from "../../storage/data-directory.ts";
 
 /**
  * `--insecure` does not override this check, because it is often what remains when a file with the TLS options

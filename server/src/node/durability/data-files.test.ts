@@ -13,9 +13,9 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { LogStore } from "../../storage/log/log-store.js";
-import { nodeBounds } from "../bounds.js";
-import { DataFiles } from "./data-files.js";
+import { LogStore } from "../../storage/log/log-store.ts";
+import { nodeBounds } from "../bounds.ts";
+import { DataFiles } from "./data-files.ts";
 
 let root: string;
 let folder: string;

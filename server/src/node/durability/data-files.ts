@@ -1,8 +1,8 @@
 import type { Logger } from "pino";
-import type { Message, Raft } from "../../raft/index.js";
-import type { LogStore } from "../../storage/log/log-store.js";
-import { nodeBounds } from "../bounds.js";
-import type { Part } from "../part.js";
+import type { Message, Raft } from "../../raft/index.ts";
+import type { LogStore } from "../../storage/log/log-store.ts";
+import { nodeBounds } from "../bounds.ts";
+import type { Part } from "../part.ts";
 
 /** Dependencies of {@link DataFiles}. */
 export interface DataFilesParts {

@@ -1,7 +1,7 @@
 import { pino } from "pino";
 import { expect, it, vi } from "vitest";
-import { Network } from "../../raft/network.test-support.js";
-import { DiskStall } from "./disk-stall.js";
+import { Network } from "../../raft/network.test-support.ts";
+import { DiskStall } from "./disk-stall.ts";
 
 /** A cluster led by node 1, in which `self` has a stalled disk. An election timeout is 10 ticks. */
 function stalled(self: number, count = 3) {

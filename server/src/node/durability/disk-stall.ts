@@ -1,10 +1,10 @@
 import type { Logger } from "pino";
-import type { Raft } from "../../raft/index.js";
-import { successorOf } from "../members/leadership/successor.js";
-import type { MemberList } from "../members/member-list.js";
-import type { Part } from "../part.js";
-import { IndexTimes } from "./index-times.js";
-import type { StateProgress } from "./state-progress.js";
+import type { Raft } from "../../raft/index.ts";
+import { successorOf } from "../members/leadership/successor.ts";
+import type { MemberList } from "../members/member-list.ts";
+import type { Part } from "../part.ts";
+import { IndexTimes } from "./index-times.ts";
+import type { StateProgress } from "./state-progress.ts";
 
 /**
  * The disk lag, in election timeouts, at which a leader transfers leadership, and at which a follower rejects

@@ -1,10 +1,10 @@
 import { readdirSync, rmSync, statSync, truncateSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it, onTestFinished, vi } from "vitest";
-import * as freeSpace from "../../storage/free-space.js";
-import { entry, TemporaryFolder } from "../../storage/log/log.test-support.js";
-import { alignLog } from "../state/log-alignment.js";
-import { FileRepairs } from "./file-repairs.js";
+import * as freeSpace from "../../storage/free-space.ts";
+import { entry, TemporaryFolder } from "../../storage/log/log.test-support.ts";
+import { alignLog } from "../state/log-alignment.ts";
+import { FileRepairs } from "./file-repairs.ts";
 
 const MIB = 1_048_576;
 const entries = Array.from({ length: 12 }, (_, at) => entry(at + 1));

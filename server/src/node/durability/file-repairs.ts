@@ -1,12 +1,12 @@
 import type { Logger } from "pino";
-import type { StateMachine } from "../../state-machine/index.js";
-import { CorruptData } from "../../storage/errors.js";
-import type { Restorable } from "../../storage/kept-file.js";
-import type { LogStore } from "../../storage/log/log-store.js";
-import type { LogLoss } from "../../storage/log/segment-writer.js";
-import { nodeBounds } from "../bounds.js";
-import type { Part } from "../part.js";
-import type { LogQueue } from "./log-queue.js";
+import type { StateMachine } from "../../state-machine/index.ts";
+import { CorruptData } from "../../storage/errors.ts";
+import type { Restorable } from "../../storage/kept-file.ts";
+import type { LogStore } from "../../storage/log/log-store.ts";
+import type { LogLoss } from "../../storage/log/segment-writer.ts";
+import { nodeBounds } from "../bounds.ts";
+import type { Part } from "../part.ts";
+import type { LogQueue } from "./log-queue.ts";
 
 /** Dependencies of {@link FileRepairs}. */
 export interface FileRepairsParts {

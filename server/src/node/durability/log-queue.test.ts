@@ -1,9 +1,9 @@
 import { expect, it, vi } from "vitest";
-import type { LogEntry, Outgoing } from "../../raft/index.js";
-import { entry } from "../../storage/log/log.test-support.js";
-import type { LogChange } from "../../storage/log/segment-writer.js";
-import { nodeBounds } from "../bounds.js";
-import { LogQueue } from "./log-queue.js";
+import type { LogEntry, Outgoing } from "../../raft/index.ts";
+import { entry } from "../../storage/log/log.test-support.ts";
+import type { LogChange } from "../../storage/log/segment-writer.ts";
+import { nodeBounds } from "../bounds.ts";
+import { LogQueue } from "./log-queue.ts";
 
 const acknowledgement = (index: number): Outgoing => ({
   to: 1,

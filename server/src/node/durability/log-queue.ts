@@ -1,11 +1,11 @@
-import type { HardState, LogEntry, LogPosition, Outgoing, Persist, Raft } from "../../raft/index.js";
-import type { LogStore } from "../../storage/log/log-store.js";
-import { nodeBounds } from "../bounds.js";
-import { Durations } from "../durations.js";
-import type { TracedEntries } from "../traces/traced-entries.js";
-import { during } from "../turn-shares.js";
-import type { Turns } from "../turns.js";
-import type { DataFiles } from "./data-files.js";
+import type { HardState, LogEntry, LogPosition, Outgoing, Persist, Raft } from "../../raft/index.ts";
+import type { LogStore } from "../../storage/log/log-store.ts";
+import { nodeBounds } from "../bounds.ts";
+import { Durations } from "../durations.ts";
+import type { TracedEntries } from "../traces/traced-entries.ts";
+import { during } from "../turn-shares.ts";
+import type { Turns } from "../turns.ts";
+import type { DataFiles } from "./data-files.ts";
 
 /** The dependencies of `LogQueue`. */
 export interface LogQueueParts {

@@ -1,5 +1,5 @@
 import { expect, it, vi } from "vitest";
-import { StateProgress } from "./state-progress.js";
+import { StateProgress } from "./state-progress.ts";
 
 function measured() {
   const status = { commitIndex: 5, appliedIndex: 5 };

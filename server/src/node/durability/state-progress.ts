@@ -1,7 +1,7 @@
 import type { Logger } from "pino";
-import type { RaftStatus } from "../../raft/index.js";
-import { nodeBounds } from "../bounds.js";
-import { IndexTimes } from "./index-times.js";
+import type { RaftStatus } from "../../raft/index.ts";
+import { nodeBounds } from "../bounds.ts";
+import { IndexTimes } from "./index-times.ts";
 
 /**
  * Election timeouts after which an unapplied committed entry counts as a stall: one less than the request

@@ -1,4 +1,4 @@
-import { type Failure, noQuorum } from "../failure.js";
+import { type Failure, noQuorum } from "../failure.ts";
 
 /** Called once with the TTL of each requested lease in milliseconds, 0 for one that does not exist. */
 export type Renewed = (ttlsMs: readonly number[] | Failure) => void;

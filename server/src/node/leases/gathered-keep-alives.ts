@@ -1,4 +1,4 @@
-import { nodeBounds } from "../bounds.js";
+import { nodeBounds } from "../bounds.ts";
 
 /** The share of its session's TTL for which a keepalive may wait. */
 const TTL_SHARE = 1 / 40;

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { IdleEntries } from "./idle-entries.js";
+import { IdleEntries } from "./idle-entries.ts";
 
 it("is due at doubling intervals, and then every 30 s", () => {
   const entries = new IdleEntries(1_000);

@@ -1,4 +1,4 @@
-import { nodeBounds } from "../bounds.js";
+import { nodeBounds } from "../bounds.ts";
 
 /**
  * Schedules the log entries that advance the cluster's elapsed time while keys with a TTL exist, even if no

@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
-import { DEADLINES_LEVEL } from "../../state-machine/limits.js";
-import { del, put, TestMachine } from "../../state-machine/machine.test-support.js";
-import { nodeBounds } from "../bounds.js";
-import { KeyDeadlines } from "./key-deadlines.js";
-import { LeaseTimers } from "./lease-timers.js";
+import { DEADLINES_LEVEL } from "../../state-machine/limits.ts";
+import { del, put, TestMachine } from "../../state-machine/machine.test-support.ts";
+import { nodeBounds } from "../bounds.ts";
+import { KeyDeadlines } from "./key-deadlines.ts";
+import { LeaseTimers } from "./lease-timers.ts";
 
 const HELD_MS_MAX = 500;
 

@@ -1,5 +1,5 @@
-import type { Entry, LeaseId, LeaseInfo, StateMachine } from "../../state-machine/index.js";
-import { reportedTimeMs } from "../advanced-time.js";
+import type { Entry, LeaseId, LeaseInfo, StateMachine } from "../../state-machine/index.ts";
+import { reportedTimeMs } from "../advanced-time.ts";
 
 /** The state with the deadlines. `machine` is replaced when a snapshot is installed. */
 export interface DeadlinesState {

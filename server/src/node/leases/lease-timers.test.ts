@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
-import type { LeaseId } from "../../state-machine/index.js";
-import { TestMachine } from "../../state-machine/machine.test-support.js";
-import { nodeBounds } from "../bounds.js";
-import { KeyDeadlines } from "./key-deadlines.js";
-import { LeaseTimers, type StoredLeases, type TimedLease } from "./lease-timers.js";
+import type { LeaseId } from "../../state-machine/index.ts";
+import { TestMachine } from "../../state-machine/machine.test-support.ts";
+import { nodeBounds } from "../bounds.ts";
+import { KeyDeadlines } from "./key-deadlines.ts";
+import { LeaseTimers, type StoredLeases, type TimedLease } from "./lease-timers.ts";
 
 function timed(id: number, ttlMs: number, options: Partial<TimedLease> = {}): TimedLease {
   return { id, ttlMs, remainingMs: 0, keyCount: 0, ...options };

@@ -1,14 +1,14 @@
 import { create } from "@bufbuild/protobuf";
-import { RenewLeasesSchema } from "@quorate/proto";
 import { pino } from "pino";
 import { afterEach, expect, test, vi } from "vitest";
-import type { Checkpoint, Expire } from "../../state-machine/index.js";
-import { TestMachine } from "../../state-machine/machine.test-support.js";
-import { nodeBounds } from "../bounds.js";
-import type { Failure } from "../failure.js";
-import type { ReadCallback } from "../requests/reads.js";
-import type { Settlement } from "../requests/requests.js";
-import { Lessor, type LessorParts } from "./lessor.js";
+import { RenewLeasesSchema } from "#proto";
+import type { Checkpoint, Expire } from "../../state-machine/index.ts";
+import { TestMachine } from "../../state-machine/machine.test-support.ts";
+import { nodeBounds } from "../bounds.ts";
+import type { Failure } from "../failure.ts";
+import type { ReadCallback } from "../requests/reads.ts";
+import type { Settlement } from "../requests/requests.ts";
+import { Lessor, type LessorParts } from "./lessor.ts";
 
 interface Proposed {
   readonly command: Expire | Checkpoint;

@@ -1,4 +1,4 @@
-import { IdTable, type LeaseId } from "../../state-machine/index.js";
+import { IdTable, type LeaseId } from "../../state-machine/index.ts";
 
 /** The pending renewals of one lease. */
 interface UnderWay {

@@ -1,7 +1,7 @@
-import { decodeBatch } from "../../codec/command-codec.js";
-import type { Raft } from "../../raft/index.js";
-import type { LeaseId } from "../../state-machine/index.js";
-import { nodeBounds } from "../bounds.js";
+import { decodeBatch } from "../../codec/command-codec.ts";
+import type { Raft } from "../../raft/index.ts";
+import type { LeaseId } from "../../state-machine/index.ts";
+import { nodeBounds } from "../bounds.ts";
 
 /** Tracks the leases revoked by entries that are committed but not yet fully applied on this node. */
 export class PendingRevocations {

@@ -1,8 +1,8 @@
 import { tmpdir } from "node:os";
 import { pino } from "pino";
 import { expect, it } from "vitest";
-import { nodeBounds } from "../bounds.js";
-import { DiskSpace } from "./disk-space.js";
+import { nodeBounds } from "../bounds.ts";
+import { DiskSpace } from "./disk-space.ts";
 
 function watched(minBytes: number, directory = tmpdir()) {
   const lines: string[] = [];

@@ -1,8 +1,8 @@
 import type { Logger } from "pino";
-import { freeBytesOf } from "../../storage/free-space.js";
-import { nodeBounds } from "../bounds.js";
-import type { NodeOptions } from "../node-options.js";
-import type { Part } from "../part.js";
+import { freeBytesOf } from "../../storage/free-space.ts";
+import { nodeBounds } from "../bounds.ts";
+import type { NodeOptions } from "../node-options.ts";
+import type { Part } from "../part.ts";
 
 /**
  * The free bytes that end a shortage: more than the minimum, to prevent flapping. Backups and the audit log

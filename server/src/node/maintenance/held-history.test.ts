@@ -1,7 +1,7 @@
 import { beforeEach, expect, it } from "vitest";
-import { bounds } from "../../bounds.js";
-import { nodeBounds } from "../bounds.js";
-import { HeldHistory } from "./held-history.js";
+import { bounds } from "../../bounds.ts";
+import { nodeBounds } from "../bounds.ts";
+import { HeldHistory } from "./held-history.ts";
 
 const { historyHeldMs } = bounds;
 const { historyHeldMax } = nodeBounds;

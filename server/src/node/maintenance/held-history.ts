@@ -1,5 +1,5 @@
-import { bounds } from "../../bounds.js";
-import { nodeBounds } from "../bounds.js";
+import { bounds } from "../../bounds.ts";
+import { nodeBounds } from "../bounds.ts";
 
 /** The oldest revision that another node reported as being read or kept, and when. */
 interface ReportedHold {

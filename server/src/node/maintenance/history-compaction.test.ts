@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { bounds } from "../../bounds.js";
-import { nodeBounds } from "../bounds.js";
-import { HistoryCompaction, type HistoryState } from "./history-compaction.js";
+import { bounds } from "../../bounds.ts";
+import { nodeBounds } from "../bounds.ts";
+import { HistoryCompaction, type HistoryState } from "./history-compaction.ts";
 
 function state(revision: number, compactedRevision = 0, space: Partial<HistoryState> = {}): HistoryState {
   return {

@@ -1,6 +1,6 @@
-import { bounds } from "../../bounds.js";
-import { nodeBounds } from "../bounds.js";
-import { HistoryAges } from "./history-ages.js";
+import { bounds } from "../../bounds.ts";
+import { nodeBounds } from "../bounds.ts";
+import { HistoryAges } from "./history-ages.ts";
 
 /** History is compacted once it exceeds the configured retention by this factor. */
 const SLACK = 1.1;

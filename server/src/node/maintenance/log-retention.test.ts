@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { cutIndex } from "./log-retention.js";
+import { cutIndex } from "./log-retention.ts";
 
 /** Creates a log with entries 1 to `last`, of 100 bytes each. */
 const logTo = (last: number) => ({

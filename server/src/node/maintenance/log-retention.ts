@@ -1,4 +1,4 @@
-import { nodeBounds } from "../bounds.js";
+import { nodeBounds } from "../bounds.ts";
 
 /** How much of the log to keep from before the durable index. */
 export interface LogRetention {

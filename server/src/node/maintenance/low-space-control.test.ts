@@ -1,9 +1,9 @@
 import { pino } from "pino";
 import { expect, it } from "vitest";
-import type { FollowerStatus, Raft } from "../../raft/index.js";
-import { nodeBounds } from "../bounds.js";
-import { LowSpaceHandOver, type LowSpaceHandOverParts } from "../members/leadership/low-space-hand-over.js";
-import { LowSpaceControl, type LowSpaceParts } from "./low-space-control.js";
+import type { FollowerStatus, Raft } from "../../raft/index.ts";
+import { nodeBounds } from "../bounds.ts";
+import { LowSpaceHandOver, type LowSpaceHandOverParts } from "../members/leadership/low-space-hand-over.ts";
+import { LowSpaceControl, type LowSpaceParts } from "./low-space-control.ts";
 
 const LEADER = 1;
 

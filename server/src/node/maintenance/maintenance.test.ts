@@ -1,10 +1,10 @@
 import { beforeEach, expect, it, vi } from "vitest";
-import { bounds } from "../../bounds.js";
-import { type CommandBody, GROWTH_STOPPED_BYTES } from "../../state-machine/index.js";
-import { del, put, TestMachine } from "../../state-machine/machine.test-support.js";
-import { nodeBounds } from "../bounds.js";
-import { HeldHistory } from "./held-history.js";
-import { Maintenance, type MaintenanceParts } from "./maintenance.js";
+import { bounds } from "../../bounds.ts";
+import { type CommandBody, GROWTH_STOPPED_BYTES } from "../../state-machine/index.ts";
+import { del, put, TestMachine } from "../../state-machine/machine.test-support.ts";
+import { nodeBounds } from "../bounds.ts";
+import { HeldHistory } from "./held-history.ts";
+import { Maintenance, type MaintenanceParts } from "./maintenance.ts";
 
 const SPACE_BYTES_MAX = 1_000;
 const position = { index: 0, term: 0 };

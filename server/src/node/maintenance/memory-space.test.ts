@@ -1,7 +1,7 @@
 import { pino } from "pino";
 import { expect, it } from "vitest";
-import { nodeBounds } from "../bounds.js";
-import { MemorySpace } from "./memory-space.js";
+import { nodeBounds } from "../bounds.ts";
+import { MemorySpace } from "./memory-space.ts";
 
 function watched(leaderBytes = () => 0) {
   const lines: string[] = [];

@@ -1,8 +1,8 @@
 import type { Logger } from "pino";
-import type { StateMachine } from "../../state-machine/index.js";
-import { nodeBounds } from "../bounds.js";
-import type { WatchedHeap } from "../node-options.js";
-import type { Part } from "../part.js";
+import type { StateMachine } from "../../state-machine/index.ts";
+import { nodeBounds } from "../bounds.ts";
+import type { WatchedHeap } from "../node-options.ts";
+import type { Part } from "../part.ts";
 
 /**
  * Fractions of the memory limit at which a node enters and leaves the low-memory state. The remainder is

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import type { CommandBody } from "../../state-machine/index.js";
-import { RepeatedProposal } from "./repeated-proposal.js";
+import type { CommandBody } from "../../state-machine/index.ts";
+import { RepeatedProposal } from "./repeated-proposal.ts";
 
 function standing(cluster: { id: string }) {
   const submitted: { body: CommandBody; ended: () => void }[] = [];

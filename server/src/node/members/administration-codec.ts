@@ -1,8 +1,8 @@
 import { create } from "@bufbuild/protobuf";
-import { type AdministerResponse, AdministerResponseSchema, ErrorCode } from "@quorate/proto";
-import type { AdministeredChange } from "../../transport/administration.js";
-import { changeRejected, type Failure } from "../failure.js";
-import { type Decision, type Missing, unsettled } from "./administrative-decision.js";
+import { type AdministerResponse, AdministerResponseSchema, ErrorCode } from "#proto";
+import type { AdministeredChange } from "../../transport/administration.ts";
+import { changeRejected, type Failure } from "../failure.ts";
+import { type Decision, type Missing, unsettled } from "./administrative-decision.ts";
 
 /** A decision and the term in which it was made. */
 export interface Decided extends Decision {

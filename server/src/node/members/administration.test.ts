@@ -1,13 +1,13 @@
-import type { AdministerResponse } from "@quorate/proto";
 import { describe, expect, it } from "vitest";
-import type { Configuration, Raft } from "../../raft/index.js";
-import { removalRejection } from "../../transport/handshake.js";
-import { firstStart } from "../../transport/handshake.test-support.js";
-import type { PeerLink } from "../../transport/peer-link.js";
-import { noQuorum } from "../failure.js";
-import type { ReadCallback } from "../requests/reads.js";
-import { type AdministeredChange, type AdministeredDone, Administration } from "./administration.js";
-import type { MemberList } from "./member-list.js";
+import type { AdministerResponse } from "#proto";
+import type { Configuration, Raft } from "../../raft/index.ts";
+import { firstStart } from "../../transport/handshake.test-support.ts";
+import { removalRejection } from "../../transport/handshake.ts";
+import type { PeerLink } from "../../transport/peer-link.ts";
+import { noQuorum } from "../failure.ts";
+import type { ReadCallback } from "../requests/reads.ts";
+import { type AdministeredChange, type AdministeredDone, Administration } from "./administration.ts";
+import type { MemberList } from "./member-list.ts";
 
 const three: Configuration = {
   members: [1, 2, 3].map((id) => ({ id, name: `n${id}`, address: `h:${id}`, role: "voter" })),

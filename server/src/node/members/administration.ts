@@ -1,17 +1,17 @@
-import type { AdministerResponse } from "@quorate/proto";
-import type { Member, Raft } from "../../raft/index.js";
-import { type AdministeredChange, forwardChange, isNotUnderstood } from "../../transport/administration.js";
-import { isRemoval } from "../../transport/handshake.js";
-import type { PeerLink } from "../../transport/peer-link.js";
-import { changeRejected, type Failure, filesLost, noQuorum, stopping } from "../failure.js";
-import type { Part } from "../part.js";
-import type { ReadCallback } from "../requests/reads.js";
-import { type Decided, fromWire, namedBy, toWire } from "./administration-codec.js";
-import { decide, findMember, type Missing, unknown, unsettled } from "./administrative-decision.js";
-import type { MemberList } from "./member-list.js";
-import { versionProblem } from "./version-problem.js";
+import type { AdministerResponse } from "#proto";
+import type { Member, Raft } from "../../raft/index.ts";
+import { type AdministeredChange, forwardChange, isNotUnderstood } from "../../transport/administration.ts";
+import { isRemoval } from "../../transport/handshake.ts";
+import type { PeerLink } from "../../transport/peer-link.ts";
+import { changeRejected, type Failure, filesLost, noQuorum, stopping } from "../failure.ts";
+import type { Part } from "../part.ts";
+import type { ReadCallback } from "../requests/reads.ts";
+import { type Decided, fromWire, namedBy, toWire } from "./administration-codec.ts";
+import { decide, findMember, type Missing, unknown, unsettled } from "./administrative-decision.ts";
+import type { MemberList } from "./member-list.ts";
+import { versionProblem } from "./version-problem.ts";
 
-export type { AdministeredChange } from "../../transport/administration.js";
+export type { AdministeredChange } from "../../transport/administration.ts";
 
 /** Called once: with the id of the changed member or the new leader, or with a failure. */
 export type AdministeredDone = (

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import type { FollowerStatus, Member, MembershipChange } from "../../raft/index.js";
-import type { AdministeredChange } from "../../transport/administration.js";
-import { type DecidingRaft, decide } from "./administrative-decision.js";
-import { successorOf } from "./leadership/successor.js";
+import type { FollowerStatus, Member, MembershipChange } from "../../raft/index.ts";
+import type { AdministeredChange } from "../../transport/administration.ts";
+import { type DecidingRaft, decide } from "./administrative-decision.ts";
+import { successorOf } from "./leadership/successor.ts";
 
 const SELF = 1;
 

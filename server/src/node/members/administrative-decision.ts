@@ -4,12 +4,12 @@ import type {
   MembershipChangeResult,
   Raft,
   TransferResult,
-} from "../../raft/index.js";
-import type { AdministeredChange } from "../../transport/administration.js";
-import { nodeBounds } from "../bounds.js";
-import { changeRejected, type Failure, handingOver, leaderOverloaded, noQuorum } from "../failure.js";
-import { newMemberId } from "./first-members.js";
-import { type PriorityOf, successorOf } from "./leadership/successor.js";
+} from "../../raft/index.ts";
+import type { AdministeredChange } from "../../transport/administration.ts";
+import { nodeBounds } from "../bounds.ts";
+import { changeRejected, type Failure, handingOver, leaderOverloaded, noQuorum } from "../failure.ts";
+import { newMemberId } from "./first-members.ts";
+import { type PriorityOf, successorOf } from "./leadership/successor.ts";
 
 /** An accepted change, which is either in progress or a no-op. */
 export interface Decision {

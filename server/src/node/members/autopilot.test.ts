@@ -1,10 +1,10 @@
 import { pino } from "pino";
 import { beforeEach, describe, expect, it } from "vitest";
-import { type FollowerStatus, idText, type Member } from "../../raft/index.js";
-import { nodeBounds } from "../bounds.js";
-import { changeRejected } from "../failure.js";
-import type { AdministeredChange, AdministeredDone } from "./administration.js";
-import { Autopilot } from "./autopilot.js";
+import { type FollowerStatus, idText, type Member } from "../../raft/index.ts";
+import { nodeBounds } from "../bounds.ts";
+import { changeRejected } from "../failure.ts";
+import type { AdministeredChange, AdministeredDone } from "./administration.ts";
+import { Autopilot } from "./autopilot.ts";
 
 const STEADY_MS = nodeBounds.steadyMs;
 const TICK_MS = 1_000;

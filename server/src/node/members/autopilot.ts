@@ -1,10 +1,10 @@
 import type { Logger } from "pino";
-import { type FollowerStatus, idText, type Raft } from "../../raft/index.js";
-import { nodeBounds } from "../bounds.js";
-import type { Part } from "../part.js";
-import type { AdministeredChange, Administration } from "./administration.js";
-import type { MemberList } from "./member-list.js";
-import { SteadyMembers } from "./steady-members.js";
+import { type FollowerStatus, idText, type Raft } from "../../raft/index.ts";
+import { nodeBounds } from "../bounds.ts";
+import type { Part } from "../part.ts";
+import type { AdministeredChange, Administration } from "./administration.ts";
+import type { MemberList } from "./member-list.ts";
+import { SteadyMembers } from "./steady-members.ts";
 
 /** The dependencies of `Autopilot`. */
 export interface AutopilotParts {

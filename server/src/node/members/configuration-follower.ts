@@ -1,10 +1,10 @@
 import type { Logger } from "pino";
-import type { Configuration, Raft } from "../../raft/index.js";
-import type { AppliedEntry, Part } from "../part.js";
-import type { PeerOutbox } from "../peer-outbox.js";
-import type { PeerRoundTrips } from "../peer-round-trips.js";
-import type { Decommission } from "./decommission.js";
-import type { MemberList } from "./member-list.js";
+import type { Configuration, Raft } from "../../raft/index.ts";
+import type { AppliedEntry, Part } from "../part.ts";
+import type { PeerOutbox } from "../peer-outbox.ts";
+import type { PeerRoundTrips } from "../peer-round-trips.ts";
+import type { Decommission } from "./decommission.ts";
+import type { MemberList } from "./member-list.ts";
 
 /** Dependencies of {@link ConfigurationFollower}. */
 export interface ConfigurationFollowerParts {

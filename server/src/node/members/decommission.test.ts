@@ -1,9 +1,9 @@
 import { pino } from "pino";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { UnknownFormat } from "../../codec/command-format.js";
-import type { DataDirectory } from "../../storage/data-directory.js";
-import { Decommission, type DecommissionParts } from "./decommission.js";
-import { MemberRemoved } from "./member-removed.js";
+import { UnknownFormat } from "../../codec/command-format.ts";
+import type { DataDirectory } from "../../storage/data-directory.ts";
+import { Decommission, type DecommissionParts } from "./decommission.ts";
+import { MemberRemoved } from "./member-removed.ts";
 
 beforeEach(() => {
   vi.useFakeTimers();

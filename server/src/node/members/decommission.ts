@@ -1,11 +1,11 @@
 import type { Logger } from "pino";
-import { UnknownFormat } from "../../codec/command-format.js";
-import type { DataDirectory } from "../../storage/data-directory.js";
-import { UnusableDataDirectory } from "../../storage/errors.js";
-import type { Identity } from "../../storage/identity/identity-file.js";
-import { disownedError, memberLabel } from "../../storage/identity/member-advice.js";
-import type { Part } from "../part.js";
-import { MemberRemoved } from "./member-removed.js";
+import { UnknownFormat } from "../../codec/command-format.ts";
+import type { DataDirectory } from "../../storage/data-directory.ts";
+import { UnusableDataDirectory } from "../../storage/errors.ts";
+import type { Identity } from "../../storage/identity/identity-file.ts";
+import { disownedError, memberLabel } from "../../storage/identity/member-advice.ts";
+import type { Part } from "../part.ts";
+import { MemberRemoved } from "./member-removed.ts";
 
 /** Dependencies of {@link Decommission}. */
 export interface DecommissionParts {

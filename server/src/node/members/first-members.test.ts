@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { clusterIdOf, isFirstMember, memberIdOf, newMemberId } from "./first-members.js";
+import { clusterIdOf, isFirstMember, memberIdOf, newMemberId } from "./first-members.ts";
 
 const names = ["n1", "n2", "n3"].map((name, i) => ({ name, address: `h:${i}` }));
 

@@ -1,6 +1,6 @@
 import { createHash, randomBytes } from "node:crypto";
-import type { MemberAddress } from "../../options/addresses.js";
-import { replaceAdvice } from "../../storage/identity/member-advice.js";
+import type { MemberAddress } from "../../options/addresses.ts";
+import { replaceAdvice } from "../../storage/identity/member-advice.ts";
 
 /** Hashes a string deterministically to an integer below 2^52. */
 function numberOf(text: string): number {

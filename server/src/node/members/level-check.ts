@@ -1,5 +1,5 @@
-import type { StateMachine } from "../../state-machine/index.js";
-import { UnusableDataDirectory } from "../../storage/errors.js";
+import type { StateMachine } from "../../state-machine/index.ts";
+import { UnusableDataDirectory } from "../../storage/errors.ts";
 
 /**
  * Call it for each state that is loaded from a file. A level need not raise the file's format, and the entry

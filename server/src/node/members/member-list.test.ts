@@ -1,13 +1,13 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { OLDEST_LEVEL } from "@quorate/common/feature-levels";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { encodeConfiguration, type Member } from "../../raft/index.js";
-import { type SetMember, StateMachine } from "../../state-machine/index.js";
-import type { Identity } from "../../storage/identity/identity-file.js";
-import { KnownPeers } from "../../storage/identity/known-peers.js";
-import { MemberList } from "./member-list.js";
+import { OLDEST_LEVEL } from "#common/feature-levels";
+import { encodeConfiguration, type Member } from "../../raft/index.ts";
+import { type SetMember, StateMachine } from "../../state-machine/index.ts";
+import type { Identity } from "../../storage/identity/identity-file.ts";
+import { KnownPeers } from "../../storage/identity/known-peers.ts";
+import { MemberList } from "./member-list.ts";
 
 let dir = "";
 let notes: KnownPeers;

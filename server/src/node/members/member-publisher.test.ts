@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
-import { type CommandBody, type Placement, StateMachine } from "../../state-machine/index.js";
-import { UnusableDataDirectory } from "../../storage/errors.js";
-import type { Done } from "../requests/proposals.js";
-import { MemberPublisher } from "./member-publisher.js";
+import { type CommandBody, type Placement, StateMachine } from "../../state-machine/index.ts";
+import { UnusableDataDirectory } from "../../storage/errors.ts";
+import type { Done } from "../requests/proposals.ts";
+import { MemberPublisher } from "./member-publisher.ts";
 
 /** A fake node whose proposals are applied manually by the test. */
 class FakeNode {

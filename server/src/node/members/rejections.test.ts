@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { Rejections } from "./rejections.js";
+import { Rejections } from "./rejections.ts";
 
 /** The rejections of member 1 among `count` voters. */
 function rejectionsOf(

@@ -1,4 +1,4 @@
-import type { Raft } from "../../raft/index.js";
+import type { Raft } from "../../raft/index.ts";
 
 /** Election timeouts for which a node that has lost its leader still counts as part of a working majority. */
 const LEADERLESS_TIMEOUTS = 5;

@@ -1,7 +1,7 @@
 import type { Logger } from "pino";
-import type { Raft, Rollback } from "../../raft/index.js";
-import type { Decommission } from "./decommission.js";
-import type { MemberList } from "./member-list.js";
+import type { Raft, Rollback } from "../../raft/index.ts";
+import type { Decommission } from "./decommission.ts";
+import type { MemberList } from "./member-list.ts";
 
 /** Why a node with a `conflict` is not ready. */
 export const CONFLICT_REASON =

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { SteadyMembers } from "./steady-members.js";
+import { SteadyMembers } from "./steady-members.ts";
 
 it("measures how long a member has continuously met the condition", () => {
   const steady = new SteadyMembers();

@@ -1,7 +1,7 @@
-import { nodeBounds } from "../bounds.js";
-import { overloaded, stopping } from "../failure.js";
-import type { Part } from "../part.js";
-import type { ReadCallback } from "./reads.js";
+import { nodeBounds } from "../bounds.ts";
+import { overloaded, stopping } from "../failure.ts";
+import type { Part } from "../part.ts";
+import type { ReadCallback } from "./reads.ts";
 
 /** Maximum queued reads to run per event-loop iteration. Each may take as long as a small list. */
 const READS_AT_ONCE = 64;

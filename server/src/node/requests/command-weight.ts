@@ -1,5 +1,5 @@
-import { bounds } from "../../bounds.js";
-import type { Command, CommandBody, KeyRange, Range, Txn } from "../../state-machine/index.js";
+import { bounds } from "../../bounds.ts";
+import type { Command, CommandBody, KeyRange, Range, Txn } from "../../state-machine/index.ts";
 
 /**
  * A command with an optional precomputed {@link weight} (approximate size), including the stored values that

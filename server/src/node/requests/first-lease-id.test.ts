@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
-import { decodeBatch, encodeBatch } from "../../codec/command-codec.js";
-import { LEASE_ID_MAX, StateMachine } from "../../state-machine/index.js";
-import { MemoryState } from "../../storage/state/memory-state.js";
-import { withFirstLeaseId } from "./first-lease-id.js";
-import { sessionless } from "./proposals.js";
+import { decodeBatch, encodeBatch } from "../../codec/command-codec.ts";
+import { LEASE_ID_MAX, StateMachine } from "../../state-machine/index.ts";
+import { MemoryState } from "../../storage/state/memory-state.ts";
+import { withFirstLeaseId } from "./first-lease-id.ts";
+import { sessionless } from "./proposals.ts";
 
 /** Returns the ID of the first lease in a new cluster. */
 function firstId(): number {

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { nodeBounds } from "../bounds.js";
-import { HeldProposals } from "./held-proposals.js";
+import { nodeBounds } from "../bounds.ts";
+import { HeldProposals } from "./held-proposals.ts";
 
 function leader() {
   const progress = { isLeader: true, applicableIndex: 100, appliedIndex: 0 };

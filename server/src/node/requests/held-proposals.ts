@@ -1,5 +1,5 @@
-import type { Raft } from "../../raft/index.js";
-import { nodeBounds } from "../bounds.js";
+import type { Raft } from "../../raft/index.ts";
+import { nodeBounds } from "../bounds.ts";
 
 type Progress = Pick<Raft, "isLeader" | "applicableIndex" | "appliedIndex">;
 

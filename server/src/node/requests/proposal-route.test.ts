@@ -1,12 +1,12 @@
 import { create } from "@bufbuild/protobuf";
-import { PeerMessageSchema } from "@quorate/proto";
 import { describe, expect, it } from "vitest";
-import type { Proposal, Raft } from "../../raft/index.js";
-import type { Result } from "../../state-machine/index.js";
-import type { Failure } from "../failure.js";
-import type { PeerMessageContent } from "../peer-outbox.js";
-import { ProposalRoute } from "./proposal-route.js";
-import { Proposals, sessionless } from "./proposals.js";
+import { PeerMessageSchema } from "#proto";
+import type { Proposal, Raft } from "../../raft/index.ts";
+import type { Result } from "../../state-machine/index.ts";
+import type { Failure } from "../failure.ts";
+import type { PeerMessageContent } from "../peer-outbox.ts";
+import { ProposalRoute } from "./proposal-route.ts";
+import { Proposals, sessionless } from "./proposals.ts";
 
 type Reason = Extract<Proposal, { accepted: false }>["reason"];
 

@@ -1,12 +1,12 @@
-import type { PeerMessage, Propose } from "@quorate/proto";
-import { batchIdOf, stamped } from "../../codec/command-codec.js";
-import type { Proposal, Raft } from "../../raft/index.js";
-import { reportedTimeMs } from "../advanced-time.js";
-import { type Failure, filesLost, handingOver, leaderOverloaded, noQuorum } from "../failure.js";
-import type { PeerOutbox } from "../peer-outbox.js";
-import { type TracedEntries, tracesOf } from "../traces/traced-entries.js";
-import { HeldProposals } from "./held-proposals.js";
-import type { Proposals } from "./proposals.js";
+import type { PeerMessage, Propose } from "#proto";
+import { batchIdOf, stamped } from "../../codec/command-codec.ts";
+import type { Proposal, Raft } from "../../raft/index.ts";
+import { reportedTimeMs } from "../advanced-time.ts";
+import { type Failure, filesLost, handingOver, leaderOverloaded, noQuorum } from "../failure.ts";
+import type { PeerOutbox } from "../peer-outbox.ts";
+import { type TracedEntries, tracesOf } from "../traces/traced-entries.ts";
+import { HeldProposals } from "./held-proposals.ts";
+import type { Proposals } from "./proposals.ts";
 
 /**
  * Milliseconds for which proposals wait for the new leader during a transfer: many times a transfer's

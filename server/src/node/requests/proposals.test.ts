@@ -1,9 +1,9 @@
 import { describe, expect, it, vi } from "vitest";
-import { eventuallyPasses } from "../../../../test/eventually.js";
-import type { CommandBody, Result } from "../../state-machine/index.js";
-import { nodeBounds } from "../bounds.js";
-import { type Failure, leaderLost, noQuorum } from "../failure.js";
-import { Proposals, sessionless } from "./proposals.js";
+import { eventuallyPasses } from "../../../../test/eventually.ts";
+import type { CommandBody, Result } from "../../state-machine/index.ts";
+import { nodeBounds } from "../bounds.ts";
+import { type Failure, leaderLost, noQuorum } from "../failure.ts";
+import { Proposals, sessionless } from "./proposals.ts";
 
 const good: CommandBody = { kind: "revoke", lease: 1 };
 /** Fits in no int64, so it cannot be encoded. */

@@ -1,4 +1,4 @@
-import { encodeBatch } from "../../codec/command-codec.js";
+import { encodeBatch } from "../../codec/command-codec.ts";
 import {
   type Command,
   type CommandBody,
@@ -6,12 +6,12 @@ import {
   type Result,
   UNCOUNTED_VALUE_READS_MAX,
   valueReadsOf,
-} from "../../state-machine/index.js";
-import { nodeBounds } from "../bounds.js";
-import { type Failure, leaderLost, overloaded, stopping } from "../failure.js";
-import type { AppliedEntry, Part } from "../part.js";
-import type { OperationTrace } from "../traces/operation-trace.js";
-import { type WeighedCommand, weight } from "./command-weight.js";
+} from "../../state-machine/index.ts";
+import { nodeBounds } from "../bounds.ts";
+import { type Failure, leaderLost, overloaded, stopping } from "../failure.ts";
+import type { AppliedEntry, Part } from "../part.ts";
+import type { OperationTrace } from "../traces/operation-trace.ts";
+import { type WeighedCommand, weight } from "./command-weight.ts";
 
 /** A finished batch whose results are being delivered. Times are monotonic milliseconds. */
 export interface SettledBatch {

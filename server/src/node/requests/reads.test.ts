@@ -1,8 +1,8 @@
 import { expect, test, vi } from "vitest";
-import { eventuallyPasses } from "../../../../test/eventually.js";
-import { nodeBounds } from "../bounds.js";
-import type { Failure } from "../failure.js";
-import { Reads } from "./reads.js";
+import { eventuallyPasses } from "../../../../test/eventually.ts";
+import { nodeBounds } from "../bounds.ts";
+import type { Failure } from "../failure.ts";
+import { Reads } from "./reads.ts";
 
 /** Creates `Reads` with a fake Raft that records the context of each read index request. */
 function asking(): { reads: Reads; contexts: number[]; begin: () => number } {

@@ -1,7 +1,7 @@
-import type { Raft, ReadState } from "../../raft/index.js";
-import { nodeBounds } from "../bounds.js";
-import { type Failure, noQuorum, overloaded, stopping } from "../failure.js";
-import type { AppliedEntry, Part } from "../part.js";
+import type { Raft, ReadState } from "../../raft/index.ts";
+import { nodeBounds } from "../bounds.ts";
+import { type Failure, noQuorum, overloaded, stopping } from "../failure.ts";
+import type { AppliedEntry, Part } from "../part.ts";
 
 /** Called once: without an argument when this node's state is fresh enough to read. */
 export type ReadCallback = (failure?: Failure) => void;

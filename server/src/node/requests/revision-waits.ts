@@ -1,8 +1,8 @@
-import { nodeBounds } from "../bounds.js";
-import { type Failure, overloaded, stopping } from "../failure.js";
-import type { AppliedEntry, Part } from "../part.js";
-import type { StateKeeper } from "../state/state-keeper.js";
-import type { ReadCallback } from "./reads.js";
+import { nodeBounds } from "../bounds.ts";
+import { type Failure, overloaded, stopping } from "../failure.ts";
+import type { AppliedEntry, Part } from "../part.ts";
+import type { StateKeeper } from "../state/state-keeper.ts";
+import type { ReadCallback } from "./reads.ts";
 
 interface Wait {
   readonly revision: number;

@@ -1,8 +1,8 @@
 import type { Logger } from "pino";
-import type { Raft } from "../../raft/index.js";
-import type { PeerOutbox } from "../peer-outbox.js";
-import type { Turns } from "../turns.js";
-import type { SnapshotSender } from "./snapshot-sender.js";
+import type { Raft } from "../../raft/index.ts";
+import type { PeerOutbox } from "../peer-outbox.ts";
+import type { Turns } from "../turns.ts";
+import type { SnapshotSender } from "./snapshot-sender.ts";
 
 /** The dependencies of `OutgoingSnapshots`. */
 export interface OutgoingSnapshotsParts {

@@ -1,10 +1,10 @@
 import { createHash } from "node:crypto";
 import { create } from "@bufbuild/protobuf";
-import { type Snapshot, SnapshotSchema } from "@quorate/proto";
-import { removeDatabase } from "../../storage/database-files.js";
-import { readPieces } from "../../storage/file-pieces.js";
-import { statusOf } from "../../storage/file-presence.js";
-import type { StateKeeper } from "../state/state-keeper.js";
+import { type Snapshot, SnapshotSchema } from "#proto";
+import { removeDatabase } from "../../storage/database-files.ts";
+import { readPieces } from "../../storage/file-pieces.ts";
+import { statusOf } from "../../storage/file-presence.ts";
+import type { StateKeeper } from "../state/state-keeper.ts";
 
 /** A copy of the state in a separate file, for sending as a snapshot. */
 export class SnapshotCopy {

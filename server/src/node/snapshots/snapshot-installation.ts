@@ -1,13 +1,13 @@
-import type { SendSnapshotRequest } from "@quorate/proto";
 import type { Logger } from "pino";
-import { type ConfigurationAt, decodeConfiguration, type LogPosition, type Raft } from "../../raft/index.js";
-import type { StateMeta } from "../../state-machine/index.js";
-import type { LogStore } from "../../storage/log/log-store.js";
-import type { SnapshotProgress } from "../../transport/snapshot-service.js";
-import type { PartEvents } from "../part.js";
-import type { StateKeeper } from "../state/state-keeper.js";
-import type { Turns } from "../turns.js";
-import type { ReceivedSnapshot, SnapshotReceiver } from "./snapshot-receiver.js";
+import type { SendSnapshotRequest } from "#proto";
+import { type ConfigurationAt, decodeConfiguration, type LogPosition, type Raft } from "../../raft/index.ts";
+import type { StateMeta } from "../../state-machine/index.ts";
+import type { LogStore } from "../../storage/log/log-store.ts";
+import type { SnapshotProgress } from "../../transport/snapshot-service.ts";
+import type { PartEvents } from "../part.ts";
+import type { StateKeeper } from "../state/state-keeper.ts";
+import type { Turns } from "../turns.ts";
+import type { ReceivedSnapshot, SnapshotReceiver } from "./snapshot-receiver.ts";
 
 /** Dependencies of {@link SnapshotInstallation}. */
 export interface SnapshotInstallationParts {

@@ -4,10 +4,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { crc32 } from "node:zlib";
 import { create } from "@bufbuild/protobuf";
-import { type SendSnapshotRequest, SendSnapshotRequestSchema } from "@quorate/proto";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { DamagedSnapshot, type SnapshotProgress } from "../../transport/snapshot-service.js";
-import { type ReceivedSnapshot, SnapshotReceiver } from "./snapshot-receiver.js";
+import { type SendSnapshotRequest, SendSnapshotRequestSchema } from "#proto";
+import { DamagedSnapshot, type SnapshotProgress } from "../../transport/snapshot-service.ts";
+import { type ReceivedSnapshot, SnapshotReceiver } from "./snapshot-receiver.ts";
 
 let dir: string;
 let receiver: SnapshotReceiver;

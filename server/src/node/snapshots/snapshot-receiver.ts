@@ -2,13 +2,13 @@ import { createHash, type Hash } from "node:crypto";
 import { open } from "node:fs/promises";
 import { dirname } from "node:path";
 import { crc32 } from "node:zlib";
-import type { SendSnapshotRequest } from "@quorate/proto";
-import { removeDatabase } from "../../storage/database-files.js";
-import { statusOf } from "../../storage/file-presence.js";
-import { checkFreeSpace } from "../../storage/free-space.js";
-import { findOsError } from "../../storage/os-error.js";
-import { DamagedSnapshot, type SnapshotProgress } from "../../transport/snapshot-service.js";
-import type { NodeOptions } from "../node-options.js";
+import type { SendSnapshotRequest } from "#proto";
+import { removeDatabase } from "../../storage/database-files.ts";
+import { statusOf } from "../../storage/file-presence.ts";
+import { checkFreeSpace } from "../../storage/free-space.ts";
+import { findOsError } from "../../storage/os-error.ts";
+import { DamagedSnapshot, type SnapshotProgress } from "../../transport/snapshot-service.ts";
+import type { NodeOptions } from "../node-options.ts";
 
 /** Maximum bytes written between two syncs: syncing a large file at once would delay writes to the log. */
 const UNSYNCED_BYTES_MAX = 16_777_216;

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { SnapshotWindow } from "./snapshot-window.js";
+import { SnapshotWindow } from "./snapshot-window.ts";
 
 const MIB = 1_048_576;
 

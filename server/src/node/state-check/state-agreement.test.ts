@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { put, TestMachine } from "../../state-machine/machine.test-support.js";
-import { nodeBounds } from "../bounds.js";
-import type { StateDivergence } from "../state-divergence.js";
-import { type AgreementMessage, StateAgreement } from "./state-agreement.js";
+import { put, TestMachine } from "../../state-machine/machine.test-support.ts";
+import { nodeBounds } from "../bounds.ts";
+import type { StateDivergence } from "../state-divergence.ts";
+import { type AgreementMessage, StateAgreement } from "./state-agreement.ts";
 
 /**
  * Nodes with separate state machines and instant message delivery. A node that stops is disconnected, and its

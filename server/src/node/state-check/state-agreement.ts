@@ -1,7 +1,7 @@
-import { nodeBounds } from "../bounds.js";
-import type { Part, StatePosition } from "../part.js";
-import { StateDivergence } from "../state-divergence.js";
-import { StateHashes } from "./state-hashes.js";
+import { nodeBounds } from "../bounds.ts";
+import type { Part, StatePosition } from "../part.ts";
+import { StateDivergence } from "../state-divergence.ts";
+import { StateHashes } from "./state-hashes.ts";
 
 /** The messages by which nodes compare their states. */
 export type AgreementMessage =

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { ChangeCache } from "./change-cache.js";
+import { ChangeCache } from "./change-cache.ts";
 
 const entry = {
   key: "/a",

@@ -1,4 +1,4 @@
-import type { Change } from "../../state-machine/index.js";
+import type { Change } from "../../state-machine/index.ts";
 
 /** The memory overhead of a change beyond its key and value, in bytes. */
 const OVERHEAD_BYTES = 400;

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { StateKeeper } from "./state-keeper.js";
+import type { StateKeeper } from "./state-keeper.ts";
 
 /** Begins a write and a sync, as the node does periodically. */
 export function beginFlush({ flusher }: StateKeeper): void {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { type AlignedLog, alignLog } from "./log-alignment.js";
+import { type AlignedLog, alignLog } from "./log-alignment.ts";
 
 interface Position {
   readonly index: number;

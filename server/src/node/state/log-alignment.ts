@@ -1,6 +1,6 @@
-import type { StateMachine } from "../../state-machine/index.js";
-import { CorruptData } from "../../storage/errors.js";
-import type { LogStore } from "../../storage/log/log-store.js";
+import type { StateMachine } from "../../state-machine/index.ts";
+import { CorruptData } from "../../storage/errors.ts";
+import type { LogStore } from "../../storage/log/log-store.ts";
 
 /** The part of the log store needed to align the log with the state. */
 export type AlignedLog = Pick<

@@ -1,10 +1,10 @@
 import { cpSync, mkdirSync, readdirSync, renameSync, rmSync, truncateSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import * as freeSpace from "../../storage/free-space.js";
-import { contentOf, entry, readFiles, TemporaryFolder } from "../../storage/log/log.test-support.js";
-import type { LogStore } from "../../storage/log/log-store.js";
-import { alignLog } from "./log-alignment.js";
+import * as freeSpace from "../../storage/free-space.ts";
+import { contentOf, entry, readFiles, TemporaryFolder } from "../../storage/log/log.test-support.ts";
+import type { LogStore } from "../../storage/log/log-store.ts";
+import { alignLog } from "./log-alignment.ts";
 
 const segment = ({ path }: TemporaryFolder, number: number) => join(path, `log/00000000000${number}.log`);
 const stateAt = (appliedIndex: number) => ({ appliedIndex, appliedTerm: 1 });

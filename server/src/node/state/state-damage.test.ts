@@ -2,12 +2,12 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:f
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { StateMachine } from "../../state-machine/index.js";
-import { put } from "../../state-machine/machine.test-support.js";
-import { openDataDirectory } from "../../storage/data-directory.js";
-import { LogStore } from "../../storage/log/log-store.js";
-import { StateFile } from "../../storage/state/state-file.js";
-import { alignLog } from "./log-alignment.js";
+import { StateMachine } from "../../state-machine/index.ts";
+import { put } from "../../state-machine/machine.test-support.ts";
+import { openDataDirectory } from "../../storage/data-directory.ts";
+import { LogStore } from "../../storage/log/log-store.ts";
+import { StateFile } from "../../storage/state/state-file.ts";
+import { alignLog } from "./log-alignment.ts";
 
 const ENTRIES = 60;
 /** Sizes in bytes of the frame header and the file header of SQLite's write-ahead log. */

@@ -1,12 +1,12 @@
 import { expect, it, vi } from "vitest";
-import { type CommandBody, StateMachine } from "../../state-machine/index.js";
-import { put } from "../../state-machine/machine.test-support.js";
-import { MemoryState } from "../../storage/state/memory-state.js";
-import { nodeBounds } from "../bounds.js";
-import { Durations } from "../durations.js";
-import { nextTurn } from "../next-turn.js";
-import { sessionless } from "../requests/proposals.js";
-import { StateFlusher } from "./state-flusher.js";
+import { type CommandBody, StateMachine } from "../../state-machine/index.ts";
+import { put } from "../../state-machine/machine.test-support.ts";
+import { MemoryState } from "../../storage/state/memory-state.ts";
+import { nodeBounds } from "../bounds.ts";
+import { Durations } from "../durations.ts";
+import { nextTurn } from "../next-turn.ts";
+import { sessionless } from "../requests/proposals.ts";
+import { StateFlusher } from "./state-flusher.ts";
 
 /** A flusher whose writes end when the test calls `endWrite`. */
 function slowFlusher() {

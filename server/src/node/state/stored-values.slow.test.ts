@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { eventually } from "../../../../test/eventually.js";
-import { bounds } from "../../bounds.js";
-import type { Change, CommandBody } from "../../state-machine/index.js";
+import { eventually } from "../../../../test/eventually.ts";
+import { bounds } from "../../bounds.ts";
+import type { Change, CommandBody } from "../../state-machine/index.ts";
 import {
   compareValue,
   del,
@@ -10,11 +10,11 @@ import {
   TestMachine,
   textOf,
   txn,
-} from "../../state-machine/machine.test-support.js";
-import type { DataDirectory } from "../../storage/data-directory.js";
-import { diskStorage } from "../../storage/disk-storage.js";
-import { CorruptData } from "../../storage/errors.js";
-import { LargeValues } from "../../storage/state/large-values.js";
+} from "../../state-machine/machine.test-support.ts";
+import type { DataDirectory } from "../../storage/data-directory.ts";
+import { diskStorage } from "../../storage/disk-storage.ts";
+import { CorruptData } from "../../storage/errors.ts";
+import { LargeValues } from "../../storage/state/large-values.ts";
 import {
   contentOf,
   largeValue,
@@ -22,12 +22,12 @@ import {
   sql,
   temporaryDirectory,
   withLargeValues,
-} from "../../storage/state/state.test-support.js";
-import { StateReader } from "../../storage/state/state-reader.js";
-import { sessionless } from "../requests/proposals.js";
-import { WatchHub } from "../watches/watch-hub.js";
-import { madeDurable } from "./flush.test-support.js";
-import { StateKeeper } from "./state-keeper.js";
+} from "../../storage/state/state.test-support.ts";
+import { StateReader } from "../../storage/state/state-reader.ts";
+import { sessionless } from "../requests/proposals.ts";
+import { WatchHub } from "../watches/watch-hub.ts";
+import { madeDurable } from "./flush.test-support.ts";
+import { StateKeeper } from "./state-keeper.ts";
 
 const KEYS = 20;
 const DAMAGE = "UPDATE large_value SET bytes = zeroblob(10000) WHERE seq = 1";

@@ -1,5 +1,5 @@
 import { hash, randomBytes } from "node:crypto";
-import type { TokenRecord } from "../../state-machine/index.js";
+import type { TokenRecord } from "../../state-machine/index.ts";
 
 /** Number of random bytes in a token, and in the non-secret ID that is displayed in its place. */
 const TOKEN_BYTES = 32;

@@ -1,5 +1,5 @@
-import type { WireErrorCode } from "@quorate/proto";
-import type { Span } from "./tracer.js";
+import type { WireErrorCode } from "#proto";
+import type { Span } from "./tracer.ts";
 
 /**
  * The stages of a mutation, in order. On a follower, "propose" covers forwarding to the leader, and is the

@@ -1,10 +1,10 @@
 import { create } from "@bufbuild/protobuf";
-import { type PeerMessage, PeerMessageSchema, type TraceContext } from "@quorate/proto";
 import { describe, expect, it } from "vitest";
-import type { LogEntry } from "../../raft/index.js";
-import { nodeBounds } from "../bounds.js";
-import { TracedEntries, tracesOf } from "./traced-entries.js";
-import type { Span, Tracer } from "./tracer.js";
+import { type PeerMessage, PeerMessageSchema, type TraceContext } from "#proto";
+import type { LogEntry } from "../../raft/index.ts";
+import { nodeBounds } from "../bounds.ts";
+import { TracedEntries, tracesOf } from "./traced-entries.ts";
+import type { Span, Tracer } from "./tracer.ts";
 
 /** A tracer that records the start and end of each span, with the names of its ancestors. */
 function noting() {

@@ -1,7 +1,7 @@
-import type { EntryTraces, PeerMessage, Written } from "@quorate/proto";
-import type { LogEntry } from "../../raft/index.js";
-import { nodeBounds } from "../bounds.js";
-import type { Span, Tracer } from "./tracer.js";
+import type { EntryTraces, PeerMessage, Written } from "#proto";
+import type { LogEntry } from "../../raft/index.ts";
+import { nodeBounds } from "../bounds.ts";
+import type { Span, Tracer } from "./tracer.ts";
 
 /** A log entry with traced commands. */
 interface TracedEntry {

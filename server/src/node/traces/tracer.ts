@@ -1,4 +1,4 @@
-import type { TraceContext, WireErrorCode } from "@quorate/proto";
+import type { TraceContext, WireErrorCode } from "#proto";
 
 /** The caller's span, in the header format of W3C Trace Context. */
 export type TraceParent = Pick<TraceContext, "traceparent" | "tracestate">;

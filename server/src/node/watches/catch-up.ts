@@ -1,9 +1,9 @@
-import { bounds } from "../../bounds.js";
-import { StepBudget, type Steps } from "../../state-machine/index.js";
-import { nodeBounds } from "../bounds.js";
-import { during } from "../turn-shares.js";
-import { HistoryScan, type ScanExits, type WatchHistory } from "./history-scan.js";
-import type { Watch } from "./watch.js";
+import { bounds } from "../../bounds.ts";
+import { StepBudget, type Steps } from "../../state-machine/index.ts";
+import { nodeBounds } from "../bounds.ts";
+import { during } from "../turn-shares.ts";
+import { HistoryScan, type ScanExits, type WatchHistory } from "./history-scan.ts";
+import type { Watch } from "./watch.ts";
 
 /**
  * Watches share scans only with those that lag by about as many revisions. These are the limits of the

@@ -1,10 +1,10 @@
 import { expect, it } from "vitest";
-import { bounds } from "../../bounds.js";
-import { type Change, finish } from "../../state-machine/index.js";
-import { nodeBounds } from "../bounds.js";
-import { nextTurn } from "../next-turn.js";
-import { stepUntil } from "./steps.test-support.js";
-import { WatchHub } from "./watch-hub.js";
+import { bounds } from "../../bounds.ts";
+import { type Change, finish } from "../../state-machine/index.ts";
+import { nodeBounds } from "../bounds.ts";
+import { nextTurn } from "../next-turn.ts";
+import { stepUntil } from "./steps.test-support.ts";
+import { WatchHub } from "./watch-hub.ts";
 
 const SLICE = bounds.watchCatchUpChangesMax;
 

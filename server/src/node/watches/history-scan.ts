@@ -1,8 +1,8 @@
-import { bounds } from "../../bounds.js";
-import { type Change, type Key, StepBudget, type Steps } from "../../state-machine/index.js";
-import { nodeBounds } from "../bounds.js";
-import type { Watch } from "./watch.js";
-import { WatchIndex } from "./watch-index.js";
+import { bounds } from "../../bounds.ts";
+import { type Change, type Key, StepBudget, type Steps } from "../../state-machine/index.ts";
+import { nodeBounds } from "../bounds.ts";
+import type { Watch } from "./watch.ts";
+import { WatchIndex } from "./watch-index.ts";
 
 /** Size of the first fetch of a slice. Later fetches grow as long as the changes are small. */
 const FIRST_FETCH_CHANGES = 16;

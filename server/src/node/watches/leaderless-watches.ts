@@ -1,7 +1,7 @@
-import { noQuorum } from "../failure.js";
-import type { LeaderTracker } from "../members/leadership/leader-tracker.js";
-import type { Part } from "../part.js";
-import type { WatchHub } from "./watch-hub.js";
+import { noQuorum } from "../failure.ts";
+import type { LeaderTracker } from "../members/leadership/leader-tracker.ts";
+import type { Part } from "../part.ts";
+import type { WatchHub } from "./watch-hub.ts";
 
 /** Dependencies of {@link LeaderlessWatches}. */
 export interface LeaderlessWatchesParts {

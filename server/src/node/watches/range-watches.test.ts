@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { inRange, type KeyRange, RangeWatches } from "./range-watches.js";
+import { inRange, type KeyRange, RangeWatches } from "./range-watches.ts";
 
 const letters = "abcdefghij";
 

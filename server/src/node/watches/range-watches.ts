@@ -1,4 +1,4 @@
-import type { Key } from "../../state-machine/index.js";
+import type { Key } from "../../state-machine/index.ts";
 
 /** The keys from `key` up to, but not including, `end`; without `end`, up to the last key. */
 export interface KeyRange {

@@ -1,5 +1,5 @@
-import type { Steps } from "../../state-machine/index.js";
-import { during } from "../turn-shares.js";
+import type { Steps } from "../../state-machine/index.ts";
+import { during } from "../turn-shares.ts";
 
 /** Maximum number of watches visited per event-loop iteration (a few milliseconds). */
 export const SWEPT_WATCHES_MAX = 1_024;

@@ -1,10 +1,10 @@
 import { describe, expect, it, vi } from "vitest";
-import { bounds } from "../../bounds.js";
-import { type Change, finish } from "../../state-machine/index.js";
-import type { WatchHistory } from "./history-scan.js";
-import { stepUntil } from "./steps.test-support.js";
-import type { WatchSink, WatchSpec } from "./watch.js";
-import { WatchHub } from "./watch-hub.js";
+import { bounds } from "../../bounds.ts";
+import { type Change, finish } from "../../state-machine/index.ts";
+import type { WatchHistory } from "./history-scan.ts";
+import { stepUntil } from "./steps.test-support.ts";
+import type { WatchSink, WatchSpec } from "./watch.ts";
+import { WatchHub } from "./watch-hub.ts";
 
 const KIB = 1_024;
 const value = new Uint8Array(100 * KIB);

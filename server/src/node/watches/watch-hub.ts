@@ -1,11 +1,11 @@
-import { bounds } from "../../bounds.js";
-import { type Change, StepBudget, type Steps } from "../../state-machine/index.js";
-import type { Part } from "../part.js";
-import { CatchUp } from "./catch-up.js";
-import type { WatchHistory } from "./history-scan.js";
-import { Sweeps } from "./sweeps.js";
-import { type PreviousOf, Watch, type WatchSink, type WatchSpec } from "./watch.js";
-import { WatchIndex } from "./watch-index.js";
+import { bounds } from "../../bounds.ts";
+import { type Change, StepBudget, type Steps } from "../../state-machine/index.ts";
+import type { Part } from "../part.ts";
+import { CatchUp } from "./catch-up.ts";
+import type { WatchHistory } from "./history-scan.ts";
+import { Sweeps } from "./sweeps.ts";
+import { type PreviousOf, Watch, type WatchSink, type WatchSpec } from "./watch.ts";
+import { WatchIndex } from "./watch-index.ts";
 
 /** Interval between checks for idle watches, in milliseconds. */
 const PROGRESS_INTERVAL_MS = 500;

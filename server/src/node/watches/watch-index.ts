@@ -1,6 +1,6 @@
-import type { Change, Key } from "../../state-machine/index.js";
-import { RangeWatches } from "./range-watches.js";
-import type { Watch } from "./watch.js";
+import type { Change, Key } from "../../state-machine/index.ts";
+import { RangeWatches } from "./range-watches.ts";
+import type { Watch } from "./watch.ts";
 
 /**
  * Finds the watches for a changed key: those of the key itself, of each of its ancestors, and of the

@@ -1,7 +1,7 @@
-import { bounds } from "../../bounds.js";
-import { type Change, type Key, StoredEntry } from "../../state-machine/index.js";
-import { nodeBounds } from "../bounds.js";
-import { inRange, type KeyRange } from "./range-watches.js";
+import { bounds } from "../../bounds.ts";
+import { type Change, type Key, StoredEntry } from "../../state-machine/index.ts";
+import { nodeBounds } from "../bounds.ts";
+import { inRange, type KeyRange } from "./range-watches.ts";
 
 /** Which changes are delivered, and how. */
 interface WatchDelivery {

@@ -1,7 +1,7 @@
-import { AuthAdministration } from "./auth-administration.js";
-import { type AuthNode, AuthStore } from "./auth-store.js";
-import { AuthTransfer } from "./auth-transfer.js";
-import { Logins } from "./logins.js";
+import { AuthAdministration } from "./auth-administration.ts";
+import { type AuthNode, AuthStore } from "./auth-store.ts";
+import { AuthTransfer } from "./auth-transfer.ts";
+import { Logins } from "./logins.ts";
 
 /**
  * Manages users, roles, passwords and tokens. All protocols share one instance, since it counts failed

@@ -1,10 +1,10 @@
 import pino from "pino";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import type { Failure } from "../../node/failure.js";
-import { authKey, authOnKey, type Command, type Result } from "../../state-machine/index.js";
-import { del, put, TestMachine } from "../../state-machine/machine.test-support.js";
-import { Audit, type AuditRecord } from "../observers/audit.js";
-import { applyClaim, type Claim, type ClaimParts } from "./administrator-claim.js";
+import type { Failure } from "../../node/failure.ts";
+import { authKey, authOnKey, type Command, type Result } from "../../state-machine/index.ts";
+import { del, put, TestMachine } from "../../state-machine/machine.test-support.ts";
+import { Audit, type AuditRecord } from "../observers/audit.ts";
+import { applyClaim, type Claim, type ClaimParts } from "./administrator-claim.ts";
 
 const claim: Claim = { user: "anna", id: "t", hash: "ab".repeat(32), createdMs: 1 };
 

@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
-import type { Done } from "../../node/requests/proposals.js";
-import type { Command } from "../../state-machine/index.js";
-import { TestMachine } from "../../state-machine/machine.test-support.js";
-import { AuthAdministration } from "./auth-administration.js";
-import { type AuthNode, AuthStore } from "./auth-store.js";
+import type { Done } from "../../node/requests/proposals.ts";
+import type { Command } from "../../state-machine/index.ts";
+import { TestMachine } from "../../state-machine/machine.test-support.ts";
+import { AuthAdministration } from "./auth-administration.ts";
+import { type AuthNode, AuthStore } from "./auth-store.ts";
 
 function administered() {
   const state = new TestMachine();

@@ -1,5 +1,5 @@
-import { bounds } from "../../bounds.js";
-import { hashOf, newToken } from "../../node/tokens/new-token.js";
+import { bounds } from "../../bounds.ts";
+import { hashOf, newToken } from "../../node/tokens/new-token.ts";
 import {
   authKey,
   authOnKey,
@@ -7,9 +7,9 @@ import {
   inheritedUsersKey,
   type RoleRecord,
   type TokenRecord,
-} from "../../state-machine/index.js";
-import { operationBounds } from "../bounds.js";
-import { RequestError } from "../errors.js";
+} from "../../state-machine/index.ts";
+import { operationBounds } from "../bounds.ts";
+import { RequestError } from "../errors.ts";
 import {
   type AuthStore,
   deleteOf,
@@ -18,10 +18,10 @@ import {
   type Named,
   putOf,
   randomName,
-} from "./auth-store.js";
-import type { Caller } from "./callers.js";
-import { checkAdministratorIsLeft } from "./last-administrator.js";
-import { checkedName } from "./names.js";
+} from "./auth-store.ts";
+import type { Caller } from "./callers.ts";
+import { checkAdministratorIsLeft } from "./last-administrator.ts";
+import { checkedName } from "./names.ts";
 
 /** Maximum length of a token's note. */
 const NOTE_CHARACTERS_MAX = 256;

@@ -1,11 +1,11 @@
 import { expect, it } from "vitest";
-import { nextTurn } from "../../node/next-turn.js";
-import { ApplyBarrier } from "../../node/requests/apply-barrier.js";
-import { authKey, authValue, type Command } from "../../state-machine/index.js";
-import { put, TestMachine } from "../../state-machine/machine.test-support.js";
-import { operationBounds } from "../bounds.js";
-import { type AuthNode, AuthStore } from "./auth-store.js";
-import { nobody } from "./callers.js";
+import { nextTurn } from "../../node/next-turn.ts";
+import { ApplyBarrier } from "../../node/requests/apply-barrier.ts";
+import { authKey, authValue, type Command } from "../../state-machine/index.ts";
+import { put, TestMachine } from "../../state-machine/machine.test-support.ts";
+import { operationBounds } from "../bounds.ts";
+import { type AuthNode, AuthStore } from "./auth-store.ts";
+import { nobody } from "./callers.ts";
 
 /** Creates a store, and a helper that counts the event-loop iterations that an operation takes. */
 function storeOf(t: TestMachine) {

@@ -1,9 +1,9 @@
 import { beforeEach, describe, expect, it } from "vitest";
-import { authKey, authOnKey, authValue, type Command, type Result } from "../../state-machine/index.js";
-import { del, put, TestMachine } from "../../state-machine/machine.test-support.js";
-import { type AuthNode, AuthStore } from "./auth-store.js";
-import { AuthTransfer, type Restoration } from "./auth-transfer.js";
-import { type Caller, nobody } from "./callers.js";
+import { authKey, authOnKey, authValue, type Command, type Result } from "../../state-machine/index.ts";
+import { del, put, TestMachine } from "../../state-machine/machine.test-support.ts";
+import { type AuthNode, AuthStore } from "./auth-store.ts";
+import { AuthTransfer, type Restoration } from "./auth-transfer.ts";
+import { type Caller, nobody } from "./callers.ts";
 
 const line = (auth: string, name: string, record: object): string => JSON.stringify({ auth, name, record });
 

@@ -1,6 +1,6 @@
-import { administratorsIn, type SavedAuthRecord, savedAuthRecord } from "@quorate/common/backup/auth-records";
-import { bounds } from "../../bounds.js";
-import { newToken } from "../../node/tokens/new-token.js";
+import { administratorsIn, type SavedAuthRecord, savedAuthRecord } from "#common/backup/auth-records";
+import { bounds } from "../../bounds.ts";
+import { newToken } from "../../node/tokens/new-token.ts";
 import {
   authKey,
   authOnKey,
@@ -13,12 +13,12 @@ import {
   type RangeResult,
   type SavedRecord,
   savedLine,
-} from "../../state-machine/index.js";
-import { operationBounds } from "../bounds.js";
-import { RequestError } from "../errors.js";
-import { type AuthNode, type AuthStore, authSwitch, deleteOf, putOf } from "./auth-store.js";
-import type { Caller } from "./callers.js";
-import { newTokenKey } from "./login-tokens.js";
+} from "../../state-machine/index.ts";
+import { operationBounds } from "../bounds.ts";
+import { RequestError } from "../errors.ts";
+import { type AuthNode, type AuthStore, authSwitch, deleteOf, putOf } from "./auth-store.ts";
+import type { Caller } from "./callers.ts";
+import { newTokenKey } from "./login-tokens.ts";
 
 // Compilation fails unless the validation of a backup knows exactly the fields of the state's records.
 type Fields<Saved> = Saved extends { kind: infer Kind; record: infer Record } ? [Kind, keyof Record] : never;

@@ -1,13 +1,13 @@
 import { beforeEach, describe, expect, it, vi } from "vitest";
-import { bounds } from "../../bounds.js";
-import { nextTurn } from "../../node/next-turn.js";
-import type { ReadCallback } from "../../node/requests/reads.js";
-import { hashOf } from "../../node/tokens/new-token.js";
-import { authKey, authOnKey, authValue, type CommandBody } from "../../state-machine/index.js";
-import { del, put, TestMachine } from "../../state-machine/machine.test-support.js";
-import { type Caller, Callers } from "./callers.js";
-import { bearerToken, type Credentials } from "./credentials.js";
-import { newLoginToken } from "./login-tokens.js";
+import { bounds } from "../../bounds.ts";
+import { nextTurn } from "../../node/next-turn.ts";
+import type { ReadCallback } from "../../node/requests/reads.ts";
+import { hashOf } from "../../node/tokens/new-token.ts";
+import { authKey, authOnKey, authValue, type CommandBody } from "../../state-machine/index.ts";
+import { del, put, TestMachine } from "../../state-machine/machine.test-support.ts";
+import { type Caller, Callers } from "./callers.ts";
+import { bearerToken, type Credentials } from "./credentials.ts";
+import { newLoginToken } from "./login-tokens.ts";
 
 const secret = "quorate_1";
 let state: TestMachine;

@@ -1,14 +1,14 @@
-import { isLoopbackHost } from "@quorate/common/loopback";
-import { bounds } from "../../bounds.js";
-import { noQuorum } from "../../node/failure.js";
-import type { Node } from "../../node/node.js";
-import { hashOf } from "../../node/tokens/new-token.js";
-import { operationBounds } from "../bounds.js";
-import { errorOf, type Problem, problemOf, RequestError } from "../errors.js";
-import { addressOf, type LimiterBounds, Limiters } from "../limits/limiters.js";
-import { type Credentials, withCachedCertificate } from "./credentials.js";
-import { isEnded, isValid, readLoginToken } from "./login-tokens.js";
-import { TokenRenewals } from "./token-renewals.js";
+import { isLoopbackHost } from "#common/loopback";
+import { bounds } from "../../bounds.ts";
+import { noQuorum } from "../../node/failure.ts";
+import type { Node } from "../../node/node.ts";
+import { hashOf } from "../../node/tokens/new-token.ts";
+import { operationBounds } from "../bounds.ts";
+import { errorOf, type Problem, problemOf, RequestError } from "../errors.ts";
+import { addressOf, type LimiterBounds, Limiters } from "../limits/limiters.ts";
+import { type Credentials, withCachedCertificate } from "./credentials.ts";
+import { isEnded, isValid, readLoginToken } from "./login-tokens.ts";
+import { TokenRenewals } from "./token-renewals.ts";
 
 /** The identity of a caller. */
 export interface Caller {

@@ -1,11 +1,11 @@
 import type { Logger } from "pino";
-import type { Node } from "../../node/node.js";
-import { hashOf } from "../../node/tokens/new-token.js";
-import { ConfigurationError } from "../../options/configuration-error.js";
-import { RequestError } from "../errors.js";
-import { type AuthNode, AuthStore } from "./auth-store.js";
-import type { RootToken } from "./callers.js";
-import { InvalidRootToken, readRootToken } from "./root-token.js";
+import type { Node } from "../../node/node.ts";
+import { hashOf } from "../../node/tokens/new-token.ts";
+import { ConfigurationError } from "../../options/configuration-error.ts";
+import { RequestError } from "../errors.ts";
+import { type AuthNode, AuthStore } from "./auth-store.ts";
+import type { RootToken } from "./callers.ts";
+import { InvalidRootToken, readRootToken } from "./root-token.ts";
 
 /** The user that gets the token of `--root-token-file`. */
 export const ROOT = "root";

@@ -1,13 +1,13 @@
 import { beforeEach, expect, it } from "vitest";
-import { noQuorum } from "../../node/failure.js";
-import { sessionless } from "../../node/requests/proposals.js";
-import { hashOf } from "../../node/tokens/new-token.js";
-import { authKey, authValue } from "../../state-machine/index.js";
-import { put, TestMachine } from "../../state-machine/machine.test-support.js";
-import { changes, local, operationCalls, reads, stream } from "../calls.js";
-import { deleteOf } from "./auth-store.js";
-import { Callers } from "./callers.js";
-import { Guard } from "./guard.js";
+import { noQuorum } from "../../node/failure.ts";
+import { sessionless } from "../../node/requests/proposals.ts";
+import { hashOf } from "../../node/tokens/new-token.ts";
+import { authKey, authValue } from "../../state-machine/index.ts";
+import { put, TestMachine } from "../../state-machine/machine.test-support.ts";
+import { changes, local, operationCalls, reads, stream } from "../calls.ts";
+import { deleteOf } from "./auth-store.ts";
+import { Callers } from "./callers.ts";
+import { Guard } from "./guard.ts";
 
 const secret = "quorate_root";
 const tokenKey = authKey("token", hashOf(secret));

@@ -1,9 +1,9 @@
-import { type Call, isOperation } from "../calls.js";
-import { errorOf, type Problem, problemOf } from "../errors.js";
-import type { Audit, GivenRights } from "../observers/audit.js";
-import type { Client } from "../origin.js";
-import { type Caller, type Callers, type IdentifyingNode, isCaller } from "./callers.js";
-import { type Credentials, withCachedCertificate } from "./credentials.js";
+import { type Call, isOperation } from "../calls.ts";
+import { errorOf, type Problem, problemOf } from "../errors.ts";
+import type { Audit, GivenRights } from "../observers/audit.ts";
+import type { Client } from "../origin.ts";
+import { type Caller, type Callers, type IdentifyingNode, isCaller } from "./callers.ts";
+import { type Credentials, withCachedCertificate } from "./credentials.ts";
 
 /** Ends a tracked call: with its error code, or with undefined and its response. Idempotent. */
 export type EndCall = (code: string | undefined, response?: unknown) => void;

@@ -9,7 +9,7 @@ import {
   subtreeEnd,
   subtreeStart,
   type TxnOperation,
-} from "../../state-machine/index.js";
+} from "../../state-machine/index.ts";
 
 // An etcd permission for the prefix `/app/` covers the subtree `/app` except for the key `/app` itself. For a
 // user with such a permission, subtree operations always skip that root key, so they do not reveal whether it

@@ -5,11 +5,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pino } from "pino";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { eventuallyPasses } from "../../../../test/eventually.js";
-import { bounds } from "../../bounds.js";
-import { operationBounds } from "../bounds.js";
-import { IssuedTokens } from "./issued-tokens.js";
-import { type SigningKey, signedToken, signingKey } from "./signed-token.test-support.js";
+import { eventuallyPasses } from "../../../../test/eventually.ts";
+import { bounds } from "../../bounds.ts";
+import { operationBounds } from "../bounds.ts";
+import { IssuedTokens } from "./issued-tokens.ts";
+import { type SigningKey, signedToken, signingKey } from "./signed-token.test-support.ts";
 
 const logger = pino({ level: "silent" });
 const seconds = (fromNow: number): number => Math.floor(Date.now() / 1_000) + fromNow;

@@ -1,11 +1,11 @@
 import { errors, jwtVerify } from "jose";
 import type { Logger } from "pino";
-import { hashOf } from "../../node/tokens/new-token.js";
-import type { ServerOptions } from "../../options/server-options.js";
-import { operationBounds } from "../bounds.js";
-import { RequestError } from "../errors.js";
-import type { IssuedToken, Issuer } from "./callers.js";
-import { IssuerKeys, UnconfirmedKey } from "./issuer-keys.js";
+import { hashOf } from "../../node/tokens/new-token.ts";
+import type { ServerOptions } from "../../options/server-options.ts";
+import { operationBounds } from "../bounds.ts";
+import { RequestError } from "../errors.ts";
+import type { IssuedToken, Issuer } from "./callers.ts";
+import { IssuerKeys, UnconfirmedKey } from "./issuer-keys.ts";
 
 /**
  * Only asymmetric algorithms are allowed. With HMAC or "none", anybody who knows the public keys could forge

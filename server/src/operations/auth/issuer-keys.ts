@@ -1,12 +1,12 @@
 import { readFile, stat } from "node:fs/promises";
-import { isLoopbackHost } from "@quorate/common/loopback";
-import { decodeTextFile } from "@quorate/common/text-encoding";
 import { createLocalJWKSet, errors, type JSONWebKeySet, type JWTVerifyGetKey } from "jose";
 import type { Logger } from "pino";
-import { bounds } from "../../bounds.js";
-import { hashOf } from "../../node/tokens/new-token.js";
-import { ConfigurationError } from "../../options/configuration-error.js";
-import { operationBounds } from "../bounds.js";
+import { isLoopbackHost } from "#common/loopback";
+import { decodeTextFile } from "#common/text-encoding";
+import { bounds } from "../../bounds.ts";
+import { hashOf } from "../../node/tokens/new-token.ts";
+import { ConfigurationError } from "../../options/configuration-error.ts";
+import { operationBounds } from "../bounds.ts";
 
 /** The source of an issuer's keys. */
 interface KeySource {

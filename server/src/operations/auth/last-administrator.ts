@@ -1,6 +1,6 @@
-import { RequestError } from "../errors.js";
-import type { AuthStore } from "./auth-store.js";
-import type { Caller } from "./callers.js";
+import { RequestError } from "../errors.ts";
+import type { AuthStore } from "./auth-store.ts";
+import type { Caller } from "./callers.ts";
 
 /** A change that may remove an administrator's role or credentials. */
 export type Loss =

@@ -1,6 +1,6 @@
-import { escapedName } from "../../state-machine/index.js";
-import { operationBounds } from "../bounds.js";
-import { RequestError } from "../errors.js";
+import { escapedName } from "../../state-machine/index.ts";
+import { operationBounds } from "../bounds.ts";
+import { RequestError } from "../errors.ts";
 
 /** A login was rejected without checking its password. */
 export class TooManyPasswords extends RequestError {}

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { isValid, newLoginToken, readLoginToken, withEndedLogin } from "./login-tokens.js";
+import { isValid, newLoginToken, readLoginToken, withEndedLogin } from "./login-tokens.ts";
 
 const DAY_MS = 86_400_000;
 const record = { tokenKey: "ab" };

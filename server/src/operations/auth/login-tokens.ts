@@ -1,6 +1,6 @@
 import { createHmac, randomBytes, timingSafeEqual } from "node:crypto";
-import { escapedName, type PasswordRecord, unescapedName } from "../../state-machine/index.js";
-import { operationBounds } from "../bounds.js";
+import { escapedName, type PasswordRecord, unescapedName } from "../../state-machine/index.ts";
+import { operationBounds } from "../bounds.ts";
 
 // A login token contains its user and its expiry, signed with a key that is stored with the password. So a
 // login writes nothing, every node can verify the token, and it becomes invalid with the password. No

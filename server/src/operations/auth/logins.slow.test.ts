@@ -1,11 +1,11 @@
 import { scrypt } from "node:crypto";
 import { beforeEach, describe, expect, it, vi } from "vitest";
-import type { Done } from "../../node/requests/proposals.js";
-import { authKey, authOnKey, authValue, type Command } from "../../state-machine/index.js";
-import { put, TestMachine } from "../../state-machine/machine.test-support.js";
-import { operationBounds } from "../bounds.js";
-import { type AuthNode, AuthStore } from "./auth-store.js";
-import { Logins } from "./logins.js";
+import type { Done } from "../../node/requests/proposals.ts";
+import { authKey, authOnKey, authValue, type Command } from "../../state-machine/index.ts";
+import { put, TestMachine } from "../../state-machine/machine.test-support.ts";
+import { operationBounds } from "../bounds.ts";
+import { type AuthNode, AuthStore } from "./auth-store.ts";
+import { Logins } from "./logins.ts";
 
 vi.mock("node:crypto", async (original) => {
   const real = await original<typeof import("node:crypto")>();

@@ -1,5 +1,5 @@
-import { isAuthName, NAME_BYTES_MAX } from "@quorate/common/backup/auth-records";
-import { RequestError } from "../errors.js";
+import { isAuthName, NAME_BYTES_MAX } from "#common/backup/auth-records";
+import { RequestError } from "../errors.ts";
 
 /** Checks the name of a user or role. */
 export function checkedName(name: string, what: string): string {

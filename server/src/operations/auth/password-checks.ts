@@ -1,8 +1,8 @@
 import { createHmac, randomBytes, scrypt, timingSafeEqual } from "node:crypto";
-import type { PasswordRecord } from "../../state-machine/index.js";
-import { operationBounds } from "../bounds.js";
-import { RequestError } from "../errors.js";
-import { newTokenKey } from "./login-tokens.js";
+import type { PasswordRecord } from "../../state-machine/index.ts";
+import { operationBounds } from "../bounds.ts";
+import { RequestError } from "../errors.ts";
+import { newTokenKey } from "./login-tokens.ts";
 
 type Parameters = Pick<PasswordRecord, "cost" | "blockSize" | "parallelization">;
 

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
-import { decodeTextFile } from "@quorate/common/text-encoding";
-import { hashOf } from "../../node/tokens/new-token.js";
-import { ConfigurationError, NotThereYet } from "../../options/configuration-error.js";
+import { decodeTextFile } from "#common/text-encoding";
+import { hashOf } from "../../node/tokens/new-token.ts";
+import { ConfigurationError, NotThereYet } from "../../options/configuration-error.ts";
 
 /**
  * Tokens are stored with a fast hash, so they must be too long to guess. A dot would make one look like a

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { pathOfPlace, placeOfPath } from "./rule-paths.js";
+import { pathOfPlace, placeOfPath } from "./rule-paths.ts";
 
 it.each([
   ["prefix:", "\x01\x01", ""],

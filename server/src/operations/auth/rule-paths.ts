@@ -1,8 +1,8 @@
-import { patternProblem } from "@quorate/common/rule-patterns";
-import type { Key, Rule } from "../../state-machine/index.js";
-import { BYTE_KEYS, bytesOfKey, escapedKey, keyOfBytes, keyOfName } from "../byte-keys.js";
-import { RequestError } from "../errors.js";
-import { directoryKeyOf, directoryPathOf, keyOf } from "../path.js";
+import { patternProblem } from "#common/rule-patterns";
+import type { Key, Rule } from "../../state-machine/index.ts";
+import { BYTE_KEYS, bytesOfKey, escapedKey, keyOfBytes, keyOfName } from "../byte-keys.ts";
+import { RequestError } from "../errors.ts";
+import { directoryKeyOf, directoryPathOf, keyOf } from "../path.ts";
 
 // The native API writes a range in the `path` of a rule: "prefix:BYTES" or "range:FROM,TO". A client that does
 // not know a separate field would drop it, and silently turn the range into a single key.

@@ -1,7 +1,7 @@
-import { savedAuthRecord } from "@quorate/common/backup/auth-records";
 import { describe, expect, it } from "vitest";
-import { authKey, authOnKey, authRange, authValue, savedLine } from "../../state-machine/index.js";
-import { put, TestMachine } from "../../state-machine/machine.test-support.js";
+import { savedAuthRecord } from "#common/backup/auth-records";
+import { authKey, authOnKey, authRange, authValue, savedLine } from "../../state-machine/index.ts";
+import { put, TestMachine } from "../../state-machine/machine.test-support.ts";
 
 const hash = "ab".repeat(32);
 

@@ -1,9 +1,9 @@
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { authKey, authOnKey, authValue } from "../../state-machine/index.js";
-import { put, TestMachine } from "../../state-machine/machine.test-support.js";
-import { operationBounds } from "../bounds.js";
-import { type Caller, Callers, nobody } from "./callers.js";
-import { newLoginToken } from "./login-tokens.js";
+import { authKey, authOnKey, authValue } from "../../state-machine/index.ts";
+import { put, TestMachine } from "../../state-machine/machine.test-support.ts";
+import { operationBounds } from "../bounds.ts";
+import { type Caller, Callers, nobody } from "./callers.ts";
+import { newLoginToken } from "./login-tokens.ts";
 
 const user = "anna~@東京";
 const password = {

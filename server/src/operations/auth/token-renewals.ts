@@ -1,5 +1,5 @@
-import { operationBounds } from "../bounds.js";
-import type { LoginToken } from "./login-tokens.js";
+import { operationBounds } from "../bounds.ts";
+import type { LoginToken } from "./login-tokens.ts";
 
 /**
  * A token's use is recorded only if it extends the expiry by this many milliseconds, so briefly used tokens

@@ -1,5 +1,5 @@
 import { createHmac, randomBytes } from "node:crypto";
-import { operationBounds } from "../bounds.js";
+import { operationBounds } from "../bounds.ts";
 
 /** An attempt to log in with a password. */
 export interface Attempt {

@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
-import { operationBounds } from "../bounds.js";
-import { isProblem } from "../errors.js";
-import { unlimited } from "../limits/limiters.js";
-import { RequestClient } from "../origin.js";
-import { keepAlive } from "./keep-alive.js";
+import { operationBounds } from "../bounds.ts";
+import { isProblem } from "../errors.ts";
+import { unlimited } from "../limits/limiters.ts";
+import { RequestClient } from "../origin.ts";
+import { keepAlive } from "./keep-alive.ts";
 
 type Node = Parameters<typeof keepAlive>[0];
 

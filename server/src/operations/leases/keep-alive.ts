@@ -1,9 +1,9 @@
-import type { Node } from "../../node/node.js";
-import type { LeaseId } from "../../state-machine/index.js";
-import { operationBounds } from "../bounds.js";
-import { type Problem, RequestError } from "../errors.js";
-import type { Origin } from "../origin.js";
-import { checkSecret, noSecret, whenKnown } from "../session-secret.js";
+import type { Node } from "../../node/node.ts";
+import type { LeaseId } from "../../state-machine/index.ts";
+import { operationBounds } from "../bounds.ts";
+import { type Problem, RequestError } from "../errors.ts";
+import type { Origin } from "../origin.ts";
+import { checkSecret, noSecret, whenKnown } from "../session-secret.ts";
 
 /** The node interface needed to renew leases. */
 type RenewingNode = Pick<Node, "machine" | "read" | "renewLeases">;

@@ -1,10 +1,10 @@
-import { bounds } from "../../bounds.js";
-import type { Key, LeaseInfo, StateMachine } from "../../state-machine/index.js";
-import type { Problem } from "../errors.js";
-import type { LeaseRequest } from "../operation-request.js";
-import { ResponseBudget } from "../reads/response-budget.js";
-import { checkStatus } from "./lease-visibility.js";
-import { checkKeys, isOwnerless } from "./ownerless-leases.js";
+import { bounds } from "../../bounds.ts";
+import type { Key, LeaseInfo, StateMachine } from "../../state-machine/index.ts";
+import type { Problem } from "../errors.ts";
+import type { LeaseRequest } from "../operation-request.ts";
+import { ResponseBudget } from "../reads/response-budget.ts";
+import { checkStatus } from "./lease-visibility.ts";
+import { checkKeys, isOwnerless } from "./ownerless-leases.ts";
 
 /** Encoding overhead per path (tag and length), in bytes. */
 const PATH_OVERHEAD_BYTES = 8;

@@ -1,6 +1,6 @@
-import { isSequential, type Key, type LeaseId, type StateMachine } from "../../state-machine/index.js";
-import type { Problem } from "../errors.js";
-import { keyRange } from "../ranges.js";
+import { isSequential, type Key, type LeaseId, type StateMachine } from "../../state-machine/index.ts";
+import type { Problem } from "../errors.ts";
+import { keyRange } from "../ranges.ts";
 
 /**
  * Returns an error unless the user may see a lease's status and process. Besides its owner, whoever may read a

@@ -1,9 +1,9 @@
-import type { Failure } from "../../node/failure.js";
-import type { Node } from "../../node/node.js";
-import type { LeaseId, LeaseInfo } from "../../state-machine/index.js";
-import { operationBounds } from "../bounds.js";
-import type { Client } from "../origin.js";
-import type { ReadPace } from "../reads/read-pace.js";
+import type { Failure } from "../../node/failure.ts";
+import type { Node } from "../../node/node.ts";
+import type { LeaseId, LeaseInfo } from "../../state-machine/index.ts";
+import { operationBounds } from "../bounds.ts";
+import type { Client } from "../origin.ts";
+import type { ReadPace } from "../reads/read-pace.ts";
 
 /** A page of the caller's leases, in id order. */
 export interface LeasesPage {

@@ -1,8 +1,8 @@
-import type { Node } from "../../node/node.js";
-import type { Key, LeaseId, LeaseInfo, Right, StateMachine } from "../../state-machine/index.js";
-import type { Problem } from "../errors.js";
-import type { Client } from "../origin.js";
-import type { ReadPace } from "../reads/read-pace.js";
+import type { Node } from "../../node/node.ts";
+import type { Key, LeaseId, LeaseInfo, Right, StateMachine } from "../../state-machine/index.ts";
+import type { Problem } from "../errors.ts";
+import type { Client } from "../origin.ts";
+import type { ReadPace } from "../reads/read-pace.ts";
 
 // A lease granted before authentication was enabled has no owner, and its client must be able to keep
 // renewing it as some user. So any user may renew it, but it gives no additional access to its keys.

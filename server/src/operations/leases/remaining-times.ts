@@ -1,6 +1,6 @@
-import type { Node } from "../../node/node.js";
-import type { LeaseId } from "../../state-machine/index.js";
-import { errorOf } from "../errors.js";
+import type { Node } from "../../node/node.ts";
+import type { LeaseId } from "../../state-machine/index.ts";
+import { errorOf } from "../errors.ts";
 
 /**
  * Returns each lease's remaining time in milliseconds, by the leader's clock. The minimum is 1, even for a

@@ -1,5 +1,5 @@
-import type { Limiter } from "./limiters.js";
-import type { Reservation } from "./response-memory.js";
+import type { Limiter } from "./limiters.ts";
+import type { Reservation } from "./response-memory.ts";
 
 /**
  * The place of a response in an HTTP/1 pipeline. It takes no memory while it is queued, because the responses

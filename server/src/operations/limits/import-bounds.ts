@@ -1,8 +1,8 @@
-import { asWrite, type Import } from "../../state-machine/index.js";
-import { operationBounds } from "../bounds.js";
-import { RequestError } from "../errors.js";
-import { checked, checkedGrant } from "./mutation-bounds.js";
-import type { RequestLimits } from "./mutation-limits.js";
+import { asWrite, type Import } from "../../state-machine/index.ts";
+import { operationBounds } from "../bounds.ts";
+import { RequestError } from "../errors.ts";
+import { checked, checkedGrant } from "./mutation-bounds.ts";
+import type { RequestLimits } from "./mutation-limits.ts";
 
 /**
  * Checks a batch of an import against the size limits of ordinary writes, and raises TTLs that are too short.

@@ -1,10 +1,10 @@
 import { getHeapStatistics } from "node:v8";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { bounds } from "../../bounds.js";
-import { authKey, authOnKey, authValue } from "../../state-machine/index.js";
-import { put, TestMachine } from "../../state-machine/machine.test-support.js";
-import { operationBounds } from "../bounds.js";
-import { addressOf, type Limiter, type LimiterBounds, Limiters } from "./limiters.js";
+import { bounds } from "../../bounds.ts";
+import { authKey, authOnKey, authValue } from "../../state-machine/index.ts";
+import { put, TestMachine } from "../../state-machine/machine.test-support.ts";
+import { operationBounds } from "../bounds.ts";
+import { addressOf, type Limiter, type LimiterBounds, Limiters } from "./limiters.ts";
 
 let state: TestMachine;
 

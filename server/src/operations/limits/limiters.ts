@@ -1,12 +1,12 @@
-import { hostAndPort } from "@quorate/common/address";
-import { bounds } from "../../bounds.js";
-import type { Failure } from "../../node/failure.js";
-import type { Node } from "../../node/node.js";
-import { networkOf } from "../../options/addresses.js";
-import { operationBounds } from "../bounds.js";
-import type { Lane, Reservation, ResponseMemory } from "./response-memory.js";
-import { UnreadResponses } from "./unread-responses.js";
-import type { UnsentBytes } from "./unsent-bytes.js";
+import { hostAndPort } from "#common/address";
+import { bounds } from "../../bounds.ts";
+import type { Failure } from "../../node/failure.ts";
+import type { Node } from "../../node/node.ts";
+import { networkOf } from "../../options/addresses.ts";
+import { operationBounds } from "../bounds.ts";
+import type { Lane, Reservation, ResponseMemory } from "./response-memory.ts";
+import { UnreadResponses } from "./unread-responses.ts";
+import type { UnsentBytes } from "./unsent-bytes.ts";
 
 /** The limits of each user at a node; 0 for none. Callers without a user are limited by address. */
 export interface LimiterBounds {

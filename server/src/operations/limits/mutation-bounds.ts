@@ -1,4 +1,4 @@
-import { bounds } from "../../bounds.js";
+import { bounds } from "../../bounds.ts";
 import {
   checkTxn,
   type Grant,
@@ -6,13 +6,13 @@ import {
   SEQUENTIAL_DIGITS,
   type Txn,
   type TxnOperation,
-} from "../../state-machine/index.js";
-import { checkedName } from "../auth/names.js";
-import { operationBounds } from "../bounds.js";
-import { RequestError } from "../errors.js";
-import type { Mutation } from "../operation-request.js";
-import { keyOf, shortPathOf } from "../path.js";
-import type { MutationLimits, RequestLimits } from "./mutation-limits.js";
+} from "../../state-machine/index.ts";
+import { checkedName } from "../auth/names.ts";
+import { operationBounds } from "../bounds.ts";
+import { RequestError } from "../errors.ts";
+import type { Mutation } from "../operation-request.ts";
+import { keyOf, shortPathOf } from "../path.ts";
+import type { MutationLimits, RequestLimits } from "./mutation-limits.ts";
 
 /**
  * Validates a mutation before it is submitted, and raises a TTL that is too short. A rejected mutation has no

@@ -1,5 +1,5 @@
-import { bounds } from "../../bounds.js";
-import type { Limits } from "../../state-machine/index.js";
+import { bounds } from "../../bounds.ts";
+import type { Limits } from "../../state-machine/index.ts";
 
 /** The limits of a request that operators can raise. */
 export interface RequestLimits {

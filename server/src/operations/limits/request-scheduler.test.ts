@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { bounds } from "../../bounds.js";
-import { operationBounds } from "../bounds.js";
-import { type RequestKind, RequestScheduler } from "./request-scheduler.js";
+import { bounds } from "../../bounds.ts";
+import { operationBounds } from "../bounds.ts";
+import { type RequestKind, RequestScheduler } from "./request-scheduler.ts";
 
 let scheduler: RequestScheduler;
 /** The names of the requests that have started, or the codes of those that failed. */

@@ -1,8 +1,8 @@
-import { bounds } from "../../bounds.js";
-import { type Failure, readCancelled, stopping } from "../../node/failure.js";
-import { operationBounds } from "../bounds.js";
-import type { Client, WriteBacklog } from "../origin.js";
-import { FairQueue } from "./fair-queue.js";
+import { bounds } from "../../bounds.ts";
+import { type Failure, readCancelled, stopping } from "../../node/failure.ts";
+import { operationBounds } from "../bounds.ts";
+import type { Client, WriteBacklog } from "../origin.ts";
+import { FairQueue } from "./fair-queue.ts";
 
 /** Reads do not wait for the log, so they queue apart from writes. */
 export type RequestKind = "read" | "write";

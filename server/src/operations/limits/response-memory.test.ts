@@ -1,7 +1,7 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { expect, it } from "vitest";
-import { bounds } from "../../bounds.js";
-import { ResponseMemory } from "./response-memory.js";
+import { bounds } from "../../bounds.ts";
+import { ResponseMemory } from "./response-memory.ts";
 
 const QUARTER = bounds.largeResponsesBytesMax / 4;
 

@@ -1,5 +1,5 @@
-import { bounds } from "../../bounds.js";
-import { operationBounds } from "../bounds.js";
+import { bounds } from "../../bounds.ts";
+import { operationBounds } from "../bounds.ts";
 
 /** The memory of one response, until it is sent or its client is gone. */
 export interface Reservation {

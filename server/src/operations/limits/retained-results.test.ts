@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { bounds } from "../../bounds.js";
-import { put, TestMachine } from "../../state-machine/machine.test-support.js";
-import { checkRetainedBytes } from "./retained-results.js";
+import { bounds } from "../../bounds.ts";
+import { put, TestMachine } from "../../state-machine/machine.test-support.ts";
+import { checkRetainedBytes } from "./retained-results.ts";
 
 const MIB = 1_048_576;
 

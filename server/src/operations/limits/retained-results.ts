@@ -1,4 +1,4 @@
-import { bounds } from "../../bounds.js";
+import { bounds } from "../../bounds.ts";
 import {
   type CommandBody,
   type ErrorResult,
@@ -6,8 +6,8 @@ import {
   SESSION_RESERVED_BYTES,
   type StateMachine,
   type StoredCost,
-} from "../../state-machine/index.js";
-import { operationBounds } from "../bounds.js";
+} from "../../state-machine/index.ts";
+import { operationBounds } from "../bounds.ts";
 
 /**
  * The fraction of free memory that retained results may use. Each result is also copied for its response and

@@ -1,6 +1,6 @@
-import { overloaded } from "../../node/failure.js";
-import { operationBounds } from "../bounds.js";
-import { type Problem, RequestError } from "../errors.js";
+import { overloaded } from "../../node/failure.ts";
+import { operationBounds } from "../bounds.ts";
+import { type Problem, RequestError } from "../errors.ts";
 
 /**
  * Limits the number of keys scanned by the transactions in flight at this node, which every node must

@@ -1,8 +1,8 @@
 import { getHeapStatistics } from "node:v8";
-import { bounds } from "../../bounds.js";
-import { operationBounds } from "../bounds.js";
-import { ResponseMemory } from "./response-memory.js";
-import { UnsentBytes } from "./unsent-bytes.js";
+import { bounds } from "../../bounds.ts";
+import { operationBounds } from "../bounds.ts";
+import { ResponseMemory } from "./response-memory.ts";
+import { UnsentBytes } from "./unsent-bytes.ts";
 
 /** A node's budgets for the responses that clients have yet to read. */
 export class UnreadResponses {

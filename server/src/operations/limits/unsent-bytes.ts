@@ -1,5 +1,5 @@
-import { bounds } from "../../bounds.js";
-import { operationBounds } from "../bounds.js";
+import { bounds } from "../../bounds.ts";
+import { operationBounds } from "../bounds.ts";
 
 /**
  * The replies that a node's streams have queued for their clients. While the total is too large, each stream

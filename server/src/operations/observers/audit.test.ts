@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { operationBounds } from "../bounds.js";
-import type { Call } from "../calls.js";
-import { RequestError } from "../errors.js";
-import { Audit, type AuditRecord } from "./audit.js";
+import { operationBounds } from "../bounds.ts";
+import type { Call } from "../calls.ts";
+import { RequestError } from "../errors.ts";
+import { Audit, type AuditRecord } from "./audit.ts";
 
 const login: Call = {
   method: "quorate.v1.AuthService/Login",

@@ -1,7 +1,7 @@
-import type { Result } from "../../state-machine/index.js";
-import { operationBounds } from "../bounds.js";
-import type { Call } from "../calls.js";
-import { isOutcomeUnknown, isProblem, type Problem } from "../errors.js";
+import type { Result } from "../../state-machine/index.ts";
+import { operationBounds } from "../bounds.ts";
+import type { Call } from "../calls.ts";
+import { isOutcomeUnknown, isProblem, type Problem } from "../errors.ts";
 import {
   isGranted,
   isWrite,
@@ -9,9 +9,9 @@ import {
   type OpResult,
   type RequestInfo,
   subjectsOf,
-} from "../operation-request.js";
-import { shortPathOf } from "../path.js";
-import { type ChangedKeys, changesOf, possibleChangesOf } from "./changed-keys.js";
+} from "../operation-request.ts";
+import { shortPathOf } from "../path.ts";
+import { type ChangedKeys, changesOf, possibleChangesOf } from "./changed-keys.ts";
 
 /** Who did what, when, from where, and with what outcome. Never contains a value or a token. */
 export interface AuditRecord {

@@ -1,4 +1,4 @@
-import type { DeleteRange, Put, Result, TxnOperation } from "../../state-machine/index.js";
+import type { DeleteRange, Put, Result, TxnOperation } from "../../state-machine/index.ts";
 
 /** A key that was put, or the key, subtree or range of a delete. */
 export type ChangedKeys = Pick<Put, "key"> & Partial<Pick<DeleteRange, "subtree" | "end">>;

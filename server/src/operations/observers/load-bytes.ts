@@ -5,10 +5,10 @@ import {
   type Result,
   resultBytes,
   valueLength,
-} from "../../state-machine/index.js";
-import type { OpResult } from "../operation-request.js";
-import { type HistoryPage, historyBytes } from "../reads/history-page.js";
-import { ENTRY_OVERHEAD_BYTES } from "../reads/response-budget.js";
+} from "../../state-machine/index.ts";
+import type { OpResult } from "../operation-request.ts";
+import { type HistoryPage, historyBytes } from "../reads/history-page.ts";
+import { ENTRY_OVERHEAD_BYTES } from "../reads/response-budget.ts";
 
 /** The size assumed for a message without keys and values. */
 export const SMALL_MESSAGE_BYTES = 64;

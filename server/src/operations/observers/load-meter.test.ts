@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { operationBounds } from "../bounds.js";
-import { applicationIn, LoadSource } from "../load-source.js";
-import { LoadMeter } from "./load-meter.js";
+import { operationBounds } from "../bounds.ts";
+import { applicationIn, LoadSource } from "../load-source.ts";
+import { LoadMeter } from "./load-meter.ts";
 
 it("counts an application's hosts together, and clients without a name by host", () => {
   const meter = new LoadMeter();

@@ -1,6 +1,6 @@
-import { activityOf, combined, type LoadCounts, noLoad } from "@quorate/common/load-counts";
-import { operationBounds } from "../bounds.js";
-import type { LoadSource } from "../load-source.js";
+import { activityOf, combined, type LoadCounts, noLoad } from "#common/load-counts";
+import { operationBounds } from "../bounds.ts";
+import type { LoadSource } from "../load-source.ts";
 
 /** Counts that are updated in place, because that happens for every call. */
 type Counters = { -readonly [Name in keyof LoadCounts]: number };

@@ -1,5 +1,5 @@
-import { Durations } from "../../node/durations.js";
-import type { WireErrorCode } from "../errors.js";
+import { Durations } from "../../node/durations.ts";
+import type { WireErrorCode } from "../errors.ts";
 
 /** Only one operation in this many is timed, since recording a duration costs more than some operations. */
 const TIMED_EVERY = 16;

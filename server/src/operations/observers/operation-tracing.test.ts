@@ -1,16 +1,16 @@
-import type { TraceContext } from "@quorate/proto";
 import { expect, it } from "vitest";
-import type { Span, Tracer } from "../../node/traces/tracer.js";
-import { put } from "../../state-machine/machine.test-support.js";
-import { operationBounds } from "../bounds.js";
-import { operationCalls } from "../calls.js";
-import { RequestError } from "../errors.js";
-import { InFlightOperation } from "../in-flight-operation.js";
-import { unlimited } from "../limits/limiters.js";
-import { RequestClient } from "../origin.js";
-import { LoadMeter } from "./load-meter.js";
-import { OperationMeter } from "./operation-meter.js";
-import { traceOf } from "./operation-tracing.js";
+import type { TraceContext } from "#proto";
+import type { Span, Tracer } from "../../node/traces/tracer.ts";
+import { put } from "../../state-machine/machine.test-support.ts";
+import { operationBounds } from "../bounds.ts";
+import { operationCalls } from "../calls.ts";
+import { RequestError } from "../errors.ts";
+import { InFlightOperation } from "../in-flight-operation.ts";
+import { unlimited } from "../limits/limiters.ts";
+import { RequestClient } from "../origin.ts";
+import { LoadMeter } from "./load-meter.ts";
+import { OperationMeter } from "./operation-meter.ts";
+import { traceOf } from "./operation-tracing.ts";
 
 /** A tracer that records its calls. */
 function recordingTracer() {

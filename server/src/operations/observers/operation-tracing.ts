@@ -1,8 +1,8 @@
-import { OperationTrace } from "../../node/traces/operation-trace.js";
-import type { TraceParent, Tracer } from "../../node/traces/tracer.js";
-import { operationBounds } from "../bounds.js";
-import { type OperationCall, operationCalls } from "../calls.js";
-import { type OperationRequest, pathIn } from "../operation-request.js";
+import { OperationTrace } from "../../node/traces/operation-trace.ts";
+import type { TraceParent, Tracer } from "../../node/traces/tracer.ts";
+import { operationBounds } from "../bounds.ts";
+import { type OperationCall, operationCalls } from "../calls.ts";
+import { type OperationRequest, pathIn } from "../operation-request.ts";
 
 /** Begins the trace of an operation at this node; undefined when it is not sampled. */
 export function traceOf(

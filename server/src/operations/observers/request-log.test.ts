@@ -1,13 +1,13 @@
 import { pino } from "pino";
 import { beforeEach, expect, it, vi } from "vitest";
-import type { SettledBatch } from "../../node/requests/proposals.js";
-import { put, range } from "../../state-machine/machine.test-support.js";
-import { operationBounds } from "../bounds.js";
-import { operationCalls } from "../calls.js";
-import { unlimited } from "../limits/limiters.js";
-import type { RequestInfo } from "../operation-request.js";
-import { type Origin, RequestClient } from "../origin.js";
-import { RequestLog } from "./request-log.js";
+import type { SettledBatch } from "../../node/requests/proposals.ts";
+import { put, range } from "../../state-machine/machine.test-support.ts";
+import { operationBounds } from "../bounds.ts";
+import { operationCalls } from "../calls.ts";
+import { unlimited } from "../limits/limiters.ts";
+import type { RequestInfo } from "../operation-request.ts";
+import { type Origin, RequestClient } from "../origin.ts";
+import { RequestLog } from "./request-log.ts";
 
 const { put: putCall, get: getCall } = operationCalls;
 const originFor = (user: string, numbers: Partial<Origin> = {}): Origin => ({

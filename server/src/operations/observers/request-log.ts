@@ -1,8 +1,8 @@
 import type { Logger } from "pino";
-import type { SettledBatch } from "../../node/requests/proposals.js";
-import { operationBounds } from "../bounds.js";
-import { pathIn, type RequestInfo } from "../operation-request.js";
-import type { Origin } from "../origin.js";
+import type { SettledBatch } from "../../node/requests/proposals.ts";
+import { operationBounds } from "../bounds.ts";
+import { pathIn, type RequestInfo } from "../operation-request.ts";
+import type { Origin } from "../origin.ts";
 
 /** The dependencies and settings of `RequestLog`. */
 export interface RequestLogParts {

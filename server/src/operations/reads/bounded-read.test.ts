@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from "vitest";
-import { del, put, range, TestMachine } from "../../state-machine/machine.test-support.js";
-import { bytesOf, readBounded, readBoundedInSteps } from "./bounded-read.js";
+import { del, put, range, TestMachine } from "../../state-machine/machine.test-support.ts";
+import { bytesOf, readBounded, readBoundedInSteps } from "./bounded-read.ts";
 
 function machineOf(count: number, valueBytes: number): TestMachine {
   const test = new TestMachine();

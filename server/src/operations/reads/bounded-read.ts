@@ -8,11 +8,11 @@ import {
   type StateMachine,
   type Steps,
   valueLength,
-} from "../../state-machine/index.js";
-import { operationBounds } from "../bounds.js";
-import type { Problem } from "../errors.js";
-import { ReadStep, STEP_ENTRIES } from "./read-step.js";
-import { ENTRY_OVERHEAD_BYTES } from "./response-budget.js";
+} from "../../state-machine/index.ts";
+import { operationBounds } from "../bounds.ts";
+import type { Problem } from "../errors.ts";
+import { ReadStep, STEP_ENTRIES } from "./read-step.ts";
+import { ENTRY_OVERHEAD_BYTES } from "./response-budget.ts";
 
 /** The number of entries in the first fetch. They fit in memory even if all have the maximum size. */
 const FIRST_FETCH = 16;

@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
-import { bounds } from "../../bounds.js";
-import { finish, StoredEntry } from "../../state-machine/index.js";
-import { put, range, TestMachine } from "../../state-machine/machine.test-support.js";
-import { valueDeferrer } from "./deferred-values.js";
-import { readUnpagedInSteps } from "./unpaged-read.js";
+import { bounds } from "../../bounds.ts";
+import { finish, StoredEntry } from "../../state-machine/index.ts";
+import { put, range, TestMachine } from "../../state-machine/machine.test-support.ts";
+import { valueDeferrer } from "./deferred-values.ts";
+import { readUnpagedInSteps } from "./unpaged-read.ts";
 
 const MIB = 1_048_576;
 const KEYS = 20;

@@ -1,6 +1,6 @@
-import { type Entry, type StateMachine, StoredEntry } from "../../state-machine/index.js";
-import { errorOf } from "../errors.js";
-import { keyRange } from "../ranges.js";
+import { type Entry, type StateMachine, StoredEntry } from "../../state-machine/index.ts";
+import { errorOf } from "../errors.ts";
+import { keyRange } from "../ranges.ts";
 
 /** Turns an entry that was read at `revision` without its large value into one that loads it on each use. */
 export type DeferValue = (entry: StoredEntry, revision: number) => Entry;

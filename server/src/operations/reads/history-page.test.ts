@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
-import { bounds } from "../../bounds.js";
-import { del, put, TestMachine } from "../../state-machine/machine.test-support.js";
-import { operationBounds } from "../bounds.js";
-import { historyPage } from "./history-page.js";
+import { bounds } from "../../bounds.ts";
+import { del, put, TestMachine } from "../../state-machine/machine.test-support.ts";
+import { operationBounds } from "../bounds.ts";
+import { historyPage } from "./history-page.ts";
 
 function pages(t: TestMachine, limit: number): number[][] {
   const found: number[][] = [];

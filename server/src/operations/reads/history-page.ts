@@ -1,6 +1,6 @@
-import type { Change, ErrorResult, HistoryRange, StateMachine } from "../../state-machine/index.js";
-import { operationBounds } from "../bounds.js";
-import { ENTRY_OVERHEAD_BYTES, ResponseBudget } from "./response-budget.js";
+import type { Change, ErrorResult, HistoryRange, StateMachine } from "../../state-machine/index.ts";
+import { operationBounds } from "../bounds.ts";
+import { ENTRY_OVERHEAD_BYTES, ResponseBudget } from "./response-budget.ts";
 
 /** Changes of a key, the oldest first. */
 export interface HistoryPage {

@@ -1,17 +1,17 @@
-import { bounds } from "../../bounds.js";
-import { type Failure, readCancelled } from "../../node/failure.js";
-import type { Node } from "../../node/node.js";
-import { type Range, type RangeResult, resultBytes, type Steps } from "../../state-machine/index.js";
-import type { Problem } from "../errors.js";
-import type { InFlightOperation } from "../in-flight-operation.js";
-import type { RequestLog } from "../observers/request-log.js";
-import { readBoundedInSteps } from "./bounded-read.js";
-import { valueDeferrer } from "./deferred-values.js";
-import { ListCache } from "./list-cache.js";
-import type { ReadPace } from "./read-pace.js";
-import { pagedBytes, readInSteps } from "./reserved-steps.js";
-import { readUnpagedInSteps, type Selection } from "./unpaged-read.js";
-import { endWithinMemory } from "./within-memory.js";
+import { bounds } from "../../bounds.ts";
+import { type Failure, readCancelled } from "../../node/failure.ts";
+import type { Node } from "../../node/node.ts";
+import { type Range, type RangeResult, resultBytes, type Steps } from "../../state-machine/index.ts";
+import type { Problem } from "../errors.ts";
+import type { InFlightOperation } from "../in-flight-operation.ts";
+import type { RequestLog } from "../observers/request-log.ts";
+import { readBoundedInSteps } from "./bounded-read.ts";
+import { valueDeferrer } from "./deferred-values.ts";
+import { ListCache } from "./list-cache.ts";
+import type { ReadPace } from "./read-pace.ts";
+import { pagedBytes, readInSteps } from "./reserved-steps.ts";
+import { readUnpagedInSteps, type Selection } from "./unpaged-read.ts";
+import { endWithinMemory } from "./within-memory.ts";
 
 /**
  * The consistency level of a read. `linearizable` sees every previously acknowledged write. A number reads

@@ -1,8 +1,8 @@
 import * as fc from "fast-check";
 import { expect, it, vi } from "vitest";
-import { del, put, TestMachine } from "../../state-machine/machine.test-support.js";
-import { listRange } from "../ranges.js";
-import { ListCache } from "./list-cache.js";
+import { del, put, TestMachine } from "../../state-machine/machine.test-support.ts";
+import { listRange } from "../ranges.ts";
+import { ListCache } from "./list-cache.ts";
 
 const BYTES = 4_096;
 const ranges = ["", "/a", "/a/b", "/c"].flatMap((directory) =>

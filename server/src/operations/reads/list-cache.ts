@@ -1,6 +1,6 @@
-import type { Range, RangeResult, StateMachine } from "../../state-machine/index.js";
-import { operationBounds } from "../bounds.js";
-import { bytesOf } from "./bounded-read.js";
+import type { Range, RangeResult, StateMachine } from "../../state-machine/index.ts";
+import { operationBounds } from "../bounds.ts";
+import { bytesOf } from "./bounded-read.ts";
 
 /** Fixed memory overhead of a cached list, in bytes, excluding its cache key and entries. */
 const OVERHEAD_BYTES = 1_024;

@@ -1,7 +1,7 @@
-import type { Steps } from "../../state-machine/index.js";
-import { errorOf } from "../errors.js";
-import type { Client } from "../origin.js";
-import type { ReadPace } from "./read-pace.js";
+import type { Steps } from "../../state-machine/index.ts";
+import { errorOf } from "../errors.ts";
+import type { Client } from "../origin.ts";
+import type { ReadPace } from "./read-pace.ts";
 
 /**
  * Runs work in steps: the first immediately, and the rest in later event-loop iterations, scheduled with

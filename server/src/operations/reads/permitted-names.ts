@@ -1,7 +1,7 @@
-import { bounds } from "../../bounds.js";
-import type { Auth, Entry, Range } from "../../state-machine/index.js";
-import { errorOf } from "../errors.js";
-import type { StateView } from "../state-reader.js";
+import { bounds } from "../../bounds.ts";
+import type { Auth, Entry, Range } from "../../state-machine/index.ts";
+import { errorOf } from "../errors.ts";
+import type { StateView } from "../state-reader.ts";
 
 /** A page of keys without their values. */
 export interface PermittedNames {

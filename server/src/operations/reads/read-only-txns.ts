@@ -1,13 +1,13 @@
-import type { Node } from "../../node/node.js";
-import type { Fence, Result, Steps, Txn, TxnResult } from "../../state-machine/index.js";
-import { operationBounds } from "../bounds.js";
-import { type Problem, RequestError } from "../errors.js";
-import type { Origin } from "../origin.js";
-import { expired } from "../session-secret.js";
-import type { ReadPace } from "./read-pace.js";
-import { pagedBytes, readInSteps } from "./reserved-steps.js";
-import { evaluateTxn, txnBytesMax } from "./txn-read.js";
-import { endWithinMemory } from "./within-memory.js";
+import type { Node } from "../../node/node.ts";
+import type { Fence, Result, Steps, Txn, TxnResult } from "../../state-machine/index.ts";
+import { operationBounds } from "../bounds.ts";
+import { type Problem, RequestError } from "../errors.ts";
+import type { Origin } from "../origin.ts";
+import { expired } from "../session-secret.ts";
+import type { ReadPace } from "./read-pace.ts";
+import { pagedBytes, readInSteps } from "./reserved-steps.ts";
+import { evaluateTxn, txnBytesMax } from "./txn-read.ts";
+import { endWithinMemory } from "./within-memory.ts";
 
 type ReadingNode = Pick<Node, "machine" | "read">;
 

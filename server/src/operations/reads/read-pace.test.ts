@@ -1,6 +1,6 @@
 import { expect, it, vi } from "vitest";
-import { bounds } from "../../bounds.js";
-import { ReadPace } from "./read-pace.js";
+import { bounds } from "../../bounds.ts";
+import { ReadPace } from "./read-pace.ts";
 
 it("slow reads run in order over several event-loop iterations, and fast ones immediately", async () => {
   let nowMs = 0;

@@ -1,8 +1,8 @@
-import { bounds } from "../../bounds.js";
-import { type Failure, readCancelled, stopping } from "../../node/failure.js";
-import type { Node } from "../../node/node.js";
-import { during } from "../../node/turn-shares.js";
-import type { Client } from "../origin.js";
+import { bounds } from "../../bounds.ts";
+import { type Failure, readCancelled, stopping } from "../../node/failure.ts";
+import type { Node } from "../../node/node.ts";
+import { during } from "../../node/turn-shares.ts";
+import type { Client } from "../origin.ts";
 
 /** A potentially long-running read. */
 interface PacedRead {

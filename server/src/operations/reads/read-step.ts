@@ -1,5 +1,5 @@
-import { bounds } from "../../bounds.js";
-import type { Steps } from "../../state-machine/index.js";
+import { bounds } from "../../bounds.ts";
+import type { Steps } from "../../state-machine/index.ts";
 
 /** Number of entries read per step, which takes a few milliseconds if their values are in memory. */
 export const STEP_ENTRIES = 1_024;

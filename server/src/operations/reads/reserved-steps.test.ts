@@ -1,15 +1,15 @@
 import { expect, it } from "vitest";
-import { eventuallyPasses } from "../../../../test/eventually.js";
-import { bounds } from "../../bounds.js";
-import { nextTurn } from "../../node/next-turn.js";
-import type { RangeResult } from "../../state-machine/index.js";
-import { put, TestMachine } from "../../state-machine/machine.test-support.js";
-import { Limiters } from "../limits/limiters.js";
-import { RequestClient } from "../origin.js";
-import { keyRange } from "../ranges.js";
-import { ReadPace } from "./read-pace.js";
-import { readInSteps } from "./reserved-steps.js";
-import { readUnpagedInSteps } from "./unpaged-read.js";
+import { eventuallyPasses } from "../../../../test/eventually.ts";
+import { bounds } from "../../bounds.ts";
+import { nextTurn } from "../../node/next-turn.ts";
+import type { RangeResult } from "../../state-machine/index.ts";
+import { put, TestMachine } from "../../state-machine/machine.test-support.ts";
+import { Limiters } from "../limits/limiters.ts";
+import { RequestClient } from "../origin.ts";
+import { keyRange } from "../ranges.ts";
+import { ReadPace } from "./read-pace.ts";
+import { readInSteps } from "./reserved-steps.ts";
+import { readUnpagedInSteps } from "./unpaged-read.ts";
 
 const KEYS = 2_100;
 

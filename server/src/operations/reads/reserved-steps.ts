@@ -1,10 +1,10 @@
-import { bounds } from "../../bounds.js";
-import type { Failure } from "../../node/failure.js";
-import { type RangeResult, resultBytes, type Steps, type TxnResult } from "../../state-machine/index.js";
-import { isProblem, type Problem } from "../errors.js";
-import type { Client } from "../origin.js";
-import type { ReadPace } from "./read-pace.js";
-import { ResponseTooLarge } from "./unpaged-read.js";
+import { bounds } from "../../bounds.ts";
+import type { Failure } from "../../node/failure.ts";
+import { type RangeResult, resultBytes, type Steps, type TxnResult } from "../../state-machine/index.ts";
+import { isProblem, type Problem } from "../errors.ts";
+import type { Client } from "../origin.ts";
+import type { ReadPace } from "./read-pace.ts";
+import { ResponseTooLarge } from "./unpaged-read.ts";
 
 /** An incremental read whose first step reads only a small amount. */
 export interface SteppedRead<Found> {

@@ -1,5 +1,5 @@
-import { bounds } from "../../bounds.js";
-import { operationBounds } from "../bounds.js";
+import { bounds } from "../../bounds.ts";
+import { operationBounds } from "../bounds.ts";
 
 /** Encoding overhead per entry (numbers, tags and lengths), in bytes. */
 export const ENTRY_OVERHEAD_BYTES = 64;

@@ -1,9 +1,9 @@
 import { expect, it, vi } from "vitest";
-import { bounds } from "../../bounds.js";
-import { del, put, TestMachine } from "../../state-machine/machine.test-support.js";
-import { operationBounds } from "../bounds.js";
-import { ReadPace } from "./read-pace.js";
-import { type SubtreeStat, statSubtree } from "./subtree-walk.js";
+import { bounds } from "../../bounds.ts";
+import { del, put, TestMachine } from "../../state-machine/machine.test-support.ts";
+import { operationBounds } from "../bounds.ts";
+import { ReadPace } from "./read-pace.ts";
+import { type SubtreeStat, statSubtree } from "./subtree-walk.ts";
 
 function filled(count: number): TestMachine {
   const t = new TestMachine();

@@ -1,8 +1,8 @@
-import { type Key, type StateMachine, subtreeStart, type Usage } from "../../state-machine/index.js";
-import { operationBounds } from "../bounds.js";
-import { isProblem, type Problem } from "../errors.js";
-import type { Client } from "../origin.js";
-import type { ReadPace } from "./read-pace.js";
+import { type Key, type StateMachine, subtreeStart, type Usage } from "../../state-machine/index.ts";
+import { operationBounds } from "../bounds.ts";
+import { isProblem, type Problem } from "../errors.ts";
+import type { Client } from "../origin.ts";
+import type { ReadPace } from "./read-pace.ts";
 
 /** A subtree's usage at a revision. */
 export interface SubtreeStat extends Usage {

@@ -1,4 +1,4 @@
-import { bounds } from "../../bounds.js";
+import { bounds } from "../../bounds.ts";
 import {
   type ByteBudget,
   type Compare,
@@ -17,12 +17,12 @@ import {
   subtreeStart,
   type Txn,
   type TxnResult,
-} from "../../state-machine/index.js";
-import { operationBounds } from "../bounds.js";
-import { isProblem, type Problem, RequestError } from "../errors.js";
-import { readBoundedInSteps } from "./bounded-read.js";
-import { ReadStep, STEP_ENTRIES } from "./read-step.js";
-import { ResponseTooLarge, readUnpagedInSteps } from "./unpaged-read.js";
+} from "../../state-machine/index.ts";
+import { operationBounds } from "../bounds.ts";
+import { isProblem, type Problem, RequestError } from "../errors.ts";
+import { readBoundedInSteps } from "./bounded-read.ts";
+import { ReadStep, STEP_ENTRIES } from "./read-step.ts";
+import { ResponseTooLarge, readUnpagedInSteps } from "./unpaged-read.ts";
 
 type Read = Pick<StateMachine, "read" | "revision" | "countChildren">;
 

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { del, put, range, TestMachine } from "../../state-machine/machine.test-support.js";
-import { readUnpagedInSteps } from "./unpaged-read.js";
+import { del, put, range, TestMachine } from "../../state-machine/machine.test-support.ts";
+import { readUnpagedInSteps } from "./unpaged-read.ts";
 
 const keysOf = (count: number): string[] =>
   Array.from({ length: count }, (_, at) => `/d/${String(at).padStart(5, "0")}`);

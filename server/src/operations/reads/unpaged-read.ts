@@ -1,4 +1,4 @@
-import { bounds } from "../../bounds.js";
+import { bounds } from "../../bounds.ts";
 import {
   type Entry,
   type Key,
@@ -9,12 +9,12 @@ import {
   type Steps,
   StoredEntry,
   valueLength,
-} from "../../state-machine/index.js";
-import { type Problem, RequestError } from "../errors.js";
-import { keyRange } from "../ranges.js";
-import { bytesOf, readWithRestart } from "./bounded-read.js";
-import type { DeferValue } from "./deferred-values.js";
-import { ReadStep, STEP_ENTRIES } from "./read-step.js";
+} from "../../state-machine/index.ts";
+import { type Problem, RequestError } from "../errors.ts";
+import { keyRange } from "../ranges.ts";
+import { bytesOf, readWithRestart } from "./bounded-read.ts";
+import type { DeferValue } from "./deferred-values.ts";
+import { ReadStep, STEP_ENTRIES } from "./read-step.ts";
 
 /** Keys counted in one step. */
 const STEP_KEYS = 8_192;

@@ -1,14 +1,14 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { eventually } from "../../../../test/eventually.js";
-import { bounds } from "../../bounds.js";
-import { HeldHistory } from "../../node/maintenance/held-history.js";
-import { put, range, TestMachine, txn } from "../../state-machine/machine.test-support.js";
-import { operationBounds } from "../bounds.js";
-import { Limiters } from "../limits/limiters.js";
-import { partialNode } from "../node.test-support.js";
-import { Operations } from "../operations.js";
-import { type Origin, RequestClient } from "../origin.js";
+import { eventually } from "../../../../test/eventually.ts";
+import { bounds } from "../../bounds.ts";
+import { HeldHistory } from "../../node/maintenance/held-history.ts";
+import { put, range, TestMachine, txn } from "../../state-machine/machine.test-support.ts";
+import { operationBounds } from "../bounds.ts";
+import { Limiters } from "../limits/limiters.ts";
+import { partialNode } from "../node.test-support.ts";
+import { Operations } from "../operations.ts";
+import { type Origin, RequestClient } from "../origin.ts";
 
 const VALUE_BYTES = 300_000;
 /** The number of values that the node's memory holds. */

@@ -1,8 +1,8 @@
-import { bounds } from "../../bounds.js";
-import { isProblem, type Problem } from "../errors.js";
-import type { Reservation } from "../limits/response-memory.js";
-import type { Client } from "../origin.js";
-import type { ReadPace } from "./read-pace.js";
+import { bounds } from "../../bounds.ts";
+import { isProblem, type Problem } from "../errors.ts";
+import type { Reservation } from "../limits/response-memory.ts";
+import type { Client } from "../origin.ts";
+import type { ReadPace } from "./read-pace.ts";
 
 /**
  * Returns the function that ends a read. If the node has no memory for the response, it drops the result, and

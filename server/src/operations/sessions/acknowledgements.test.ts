@@ -1,9 +1,9 @@
-import { OLDEST_LEVEL as LEVEL } from "@quorate/common/feature-levels";
 import { describe, expect, it } from "vitest";
-import { acknowledgement, type Command, SESSION_RESERVED_BYTES } from "../../state-machine/index.js";
-import { del, put, TestMachine } from "../../state-machine/machine.test-support.js";
-import { SessionWrites } from "../session-writes.js";
-import { acknowledgeResults } from "./acknowledgements.js";
+import { OLDEST_LEVEL as LEVEL } from "#common/feature-levels";
+import { acknowledgement, type Command, SESSION_RESERVED_BYTES } from "../../state-machine/index.ts";
+import { del, put, TestMachine } from "../../state-machine/machine.test-support.ts";
+import { SessionWrites } from "../session-writes.ts";
+import { acknowledgeResults } from "./acknowledgements.ts";
 
 const large = put("/large", "x".repeat(SESSION_RESERVED_BYTES), { returnPrevious: true });
 

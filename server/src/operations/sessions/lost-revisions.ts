@@ -1,6 +1,6 @@
 import type { Logger } from "pino";
-import type { StateMachine } from "../../state-machine/index.js";
-import { RequestError, rollbackMessage } from "../errors.js";
+import type { StateMachine } from "../../state-machine/index.ts";
+import { RequestError, rollbackMessage } from "../errors.ts";
 
 /** Minimum milliseconds between two log messages, since every client may report the same loss. */
 const LOG_INTERVAL_MS = 60_000;

@@ -1,9 +1,9 @@
-import type { Node } from "../../node/node.js";
-import type { Done } from "../../node/requests/proposals.js";
-import { withdrawal } from "../../state-machine/index.js";
-import { operationBounds } from "../bounds.js";
-import { type Problem, RequestError } from "../errors.js";
-import { checkQuerySecret, checkSession, type PresentedSecret } from "../session-secret.js";
+import type { Node } from "../../node/node.ts";
+import type { Done } from "../../node/requests/proposals.ts";
+import { withdrawal } from "../../state-machine/index.ts";
+import { operationBounds } from "../bounds.ts";
+import { type Problem, RequestError } from "../errors.ts";
+import { checkQuerySecret, checkSession, type PresentedSecret } from "../session-secret.ts";
 
 /** Identifies a mutation of a session, and the caller that wants its outcome. */
 export interface OutcomeQuery {

@@ -1,15 +1,15 @@
-import type { Failure } from "../../node/failure.js";
-import type { Node } from "../../node/node.js";
-import { sessionless } from "../../node/requests/proposals.js";
-import type { ClientInfo, Grant } from "../../state-machine/index.js";
-import { operationBounds } from "../bounds.js";
-import { isProblem, type Problem, RequestError } from "../errors.js";
-import { checkedGrant } from "../limits/mutation-bounds.js";
-import { printableName } from "../load-source.js";
-import type { Audit } from "../observers/audit.js";
-import type { Client } from "../origin.js";
-import { checkSecret, expired, type PresentedSecret } from "../session-secret.js";
-import type { LostRevisions } from "./lost-revisions.js";
+import type { Failure } from "../../node/failure.ts";
+import type { Node } from "../../node/node.ts";
+import { sessionless } from "../../node/requests/proposals.ts";
+import type { ClientInfo, Grant } from "../../state-machine/index.ts";
+import { operationBounds } from "../bounds.ts";
+import { isProblem, type Problem, RequestError } from "../errors.ts";
+import { checkedGrant } from "../limits/mutation-bounds.ts";
+import { printableName } from "../load-source.ts";
+import type { Audit } from "../observers/audit.ts";
+import type { Client } from "../origin.ts";
+import { checkSecret, expired, type PresentedSecret } from "../session-secret.ts";
+import type { LostRevisions } from "./lost-revisions.ts";
 
 const CONNECT_PATH = "/quorate.v1.SessionService/Connect";
 

@@ -1,7 +1,7 @@
 import { afterEach, expect, it, vi } from "vitest";
-import type { Failure } from "../../node/failure.js";
-import { operationBounds } from "../bounds.js";
-import { ClientWatches, type ClientWatchesParts, type WatchRequest } from "./client-watches.js";
+import type { Failure } from "../../node/failure.ts";
+import { operationBounds } from "../bounds.ts";
+import { ClientWatches, type ClientWatchesParts, type WatchRequest } from "./client-watches.ts";
 
 afterEach(() => {
   vi.useRealTimers();

@@ -1,17 +1,17 @@
-import { bounds } from "../../bounds.js";
-import { stopping } from "../../node/failure.js";
-import type { Node } from "../../node/node.js";
-import type { Watch, WatchEndCode, WatchSink, WatchSpec } from "../../node/watches/watch.js";
-import type { Change, Entry, Key, LockMode } from "../../state-machine/index.js";
-import { operationBounds } from "../bounds.js";
-import { type Problem, RequestError } from "../errors.js";
-import { eventBytes, SMALL_MESSAGE_BYTES } from "../observers/load-bytes.js";
-import type { LoadMeter } from "../observers/load-meter.js";
-import type { ReadPace } from "../reads/read-pace.js";
-import { initialPage } from "./initial-page.js";
-import type { LockWaiters } from "./lock-waiters.js";
-import type { WatchAccess } from "./watch-access.js";
-import { problemOfStart } from "./watch-start.js";
+import { bounds } from "../../bounds.ts";
+import { stopping } from "../../node/failure.ts";
+import type { Node } from "../../node/node.ts";
+import type { Watch, WatchEndCode, WatchSink, WatchSpec } from "../../node/watches/watch.ts";
+import type { Change, Entry, Key, LockMode } from "../../state-machine/index.ts";
+import { operationBounds } from "../bounds.ts";
+import { type Problem, RequestError } from "../errors.ts";
+import { eventBytes, SMALL_MESSAGE_BYTES } from "../observers/load-bytes.ts";
+import type { LoadMeter } from "../observers/load-meter.ts";
+import type { ReadPace } from "../reads/read-pace.ts";
+import { initialPage } from "./initial-page.ts";
+import type { LockWaiters } from "./lock-waiters.ts";
+import type { WatchAccess } from "./watch-access.ts";
+import { problemOfStart } from "./watch-start.ts";
 
 /** The parts of a node that watches need. */
 export type WatchNode = Pick<Node, "machine" | "hasLeaderContact" | "read" | "watches" | "onStop">;

@@ -1,9 +1,9 @@
-import { bounds } from "../../bounds.js";
-import type { WatchSpec } from "../../node/watches/watch.js";
-import type { Entry, ErrorResult, Key, Range, StateMachine } from "../../state-machine/index.js";
-import { operationBounds } from "../bounds.js";
-import { keyRange } from "../ranges.js";
-import { readBounded } from "../reads/bounded-read.js";
+import { bounds } from "../../bounds.ts";
+import type { WatchSpec } from "../../node/watches/watch.ts";
+import type { Entry, ErrorResult, Key, Range, StateMachine } from "../../state-machine/index.ts";
+import { operationBounds } from "../bounds.ts";
+import { keyRange } from "../ranges.ts";
+import { readBounded } from "../reads/bounded-read.ts";
 
 /** A page of the initial entries of a watch. */
 export interface InitialPage {

@@ -1,9 +1,9 @@
 import { beforeEach, expect, it, vi } from "vitest";
-import { WatchHub } from "../../node/watches/watch-hub.js";
-import type { CommandBody, LockMode } from "../../state-machine/index.js";
-import { sequentialKey } from "../../state-machine/keys/key.js";
-import { put, TestMachine } from "../../state-machine/machine.test-support.js";
-import { LockWaiters } from "./lock-waiters.js";
+import { WatchHub } from "../../node/watches/watch-hub.ts";
+import type { CommandBody, LockMode } from "../../state-machine/index.ts";
+import { sequentialKey } from "../../state-machine/keys/key.ts";
+import { put, TestMachine } from "../../state-machine/machine.test-support.ts";
+import { LockWaiters } from "./lock-waiters.ts";
 
 let state: TestMachine;
 let watches: WatchHub;

@@ -1,5 +1,5 @@
-import type { Node } from "../../node/node.js";
-import type { Watch } from "../../node/watches/watch.js";
+import type { Node } from "../../node/node.ts";
+import type { Watch } from "../../node/watches/watch.ts";
 import {
   type Key,
   type LockMode,
@@ -7,8 +7,8 @@ import {
   OrderedKeys,
   obstruction,
   parentOf,
-} from "../../state-machine/index.js";
-import { type Problem, RequestError } from "../errors.js";
+} from "../../state-machine/index.ts";
+import { type Problem, RequestError } from "../errors.ts";
 
 /** A client that waits for its entry to hold a lock. At most one of its functions is called, once. */
 export interface LockWaiter {

@@ -1,7 +1,7 @@
-import type { Node } from "../../node/node.js";
-import type { WatchSpec } from "../../node/watches/watch.js";
-import { cancelled, errorOf } from "../errors.js";
-import type { Client } from "../origin.js";
+import type { Node } from "../../node/node.ts";
+import type { WatchSpec } from "../../node/watches/watch.ts";
+import { cancelled, errorOf } from "../errors.ts";
+import type { Client } from "../origin.ts";
 
 /** Milliseconds between checks for a disconnected client: a unary call has no event for that. */
 const CLIENT_CHECK_MS = 1_000;

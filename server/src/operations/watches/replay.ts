@@ -1,7 +1,7 @@
-import type { Node } from "../../node/node.js";
-import type { WatchSpec } from "../../node/watches/watch.js";
-import type { Change } from "../../state-machine/index.js";
-import { errorOf, RequestError } from "../errors.js";
+import type { Node } from "../../node/node.ts";
+import type { WatchSpec } from "../../node/watches/watch.ts";
+import type { Change } from "../../state-machine/index.ts";
+import { errorOf, RequestError } from "../errors.ts";
 
 /**
  * Passes the changes starting at revision `from` to `each`, over several event-loop iterations. Resolves on

@@ -1,14 +1,14 @@
-import type { WatchSpec } from "../../node/watches/watch.js";
-import { type Scope, scopeOf, subtreeEnd, subtreeStart } from "../../state-machine/index.js";
-import type { Caller } from "../auth/callers.js";
-import type { Guard } from "../auth/guard.js";
-import { isRootHidden } from "../auth/hidden-roots.js";
-import type { Call } from "../calls.js";
-import type { Problem } from "../errors.js";
-import type { Limiter } from "../limits/limiters.js";
-import { LoadSource } from "../load-source.js";
-import { directoryPathOf } from "../path.js";
-import type { StateReader } from "../state-reader.js";
+import type { WatchSpec } from "../../node/watches/watch.ts";
+import { type Scope, scopeOf, subtreeEnd, subtreeStart } from "../../state-machine/index.ts";
+import type { Caller } from "../auth/callers.ts";
+import type { Guard } from "../auth/guard.ts";
+import { isRootHidden } from "../auth/hidden-roots.ts";
+import type { Call } from "../calls.ts";
+import type { Problem } from "../errors.ts";
+import type { Limiter } from "../limits/limiters.ts";
+import { LoadSource } from "../load-source.ts";
+import { directoryPathOf } from "../path.ts";
+import type { StateReader } from "../state-reader.ts";
 
 /** The caller and method of a watch stream. */
 export interface WatchingClient {

@@ -1,4 +1,4 @@
-import { RequestError } from "../errors.js";
+import { RequestError } from "../errors.ts";
 
 /** Returns an error if a watch cannot start at revision `start`, where 0 means the next revision. */
 export function problemOfStart(start: number, current: number, compacted: number): RequestError | undefined {

@@ -1,4 +1,4 @@
-import { type Frame, frameTypes } from "./frames.js";
+import { type Frame, frameTypes } from "./frames.ts";
 
 const PADDED = 0x8;
 const WITH_PRIORITY = 0x20;

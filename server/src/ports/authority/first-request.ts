@@ -1,8 +1,8 @@
 import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
-import { repairAuthority } from "./authority.js";
-import { ACKNOWLEDGED, type Frame, frameTypes, PREFACE, parseFrames } from "./frames.js";
-import { repairedConnection } from "./repaired-connection.js";
+import { repairAuthority } from "./authority.ts";
+import { ACKNOWLEDGED, type Frame, frameTypes, PREFACE, parseFrames } from "./frames.ts";
+import { repairedConnection } from "./repaired-connection.ts";
 
 /** An empty SETTINGS frame. Many clients send no request until they receive one. */
 const SETTINGS = Buffer.from([0, 0, 0, frameTypes.settings, 0, 0, 0, 0, 0]);

@@ -1,8 +1,8 @@
 import type { ServerHttp2Session } from "node:http2";
 import type { Socket } from "node:net";
 import { Duplex, pipeline, Transform, type TransformCallback } from "node:stream";
-import { repairAuthority } from "./authority.js";
-import { PREFACE, parseFrames } from "./frames.js";
+import { repairAuthority } from "./authority.ts";
+import { PREFACE, parseFrames } from "./frames.ts";
 
 /** Repairs the `:authority` header of each request in the stream. */
 class Repair extends Transform {

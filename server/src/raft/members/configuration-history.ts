@@ -1,6 +1,6 @@
-import type { LogEntry } from "../entry.js";
-import { invariant } from "../invariant.js";
-import { type Configuration, type ConfigurationAt, decodeConfiguration } from "./configuration.js";
+import type { LogEntry } from "../entry.ts";
+import { invariant } from "../invariant.ts";
+import { type Configuration, type ConfigurationAt, decodeConfiguration } from "./configuration.ts";
 
 /**
  * The configurations of the log, oldest first. A configuration is in effect from the moment its entry is in

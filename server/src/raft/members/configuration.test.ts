@@ -6,10 +6,10 @@ import {
   InvariantViolation,
   type LogEntry,
   type Member,
-} from "../index.js";
-import { encode } from "../network.test-support.js";
-import { applyChange, type Configuration } from "./configuration.js";
-import { ConfigurationHistory } from "./configuration-history.js";
+} from "../index.ts";
+import { encode } from "../network.test-support.ts";
+import { applyChange, type Configuration } from "./configuration.ts";
+import { ConfigurationHistory } from "./configuration-history.ts";
 
 const voter = (id: number): Member => ({ id, name: `n${id}`, address: `host${id}:7401`, role: "voter" });
 const learner = (id: number): Member => ({ ...voter(id), role: "learner" });

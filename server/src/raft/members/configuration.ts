@@ -1,4 +1,4 @@
-import { invariant } from "../invariant.js";
+import { invariant } from "../invariant.ts";
 
 /** A member of the cluster. */
 export interface Member {

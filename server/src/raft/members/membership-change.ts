@@ -1,12 +1,12 @@
-import type { RaftCore } from "../core.js";
-import { invariant } from "../invariant.js";
-import type { Progress } from "../progress.js";
+import type { RaftCore } from "../core.ts";
+import { invariant } from "../invariant.ts";
+import type { Progress } from "../progress.ts";
 import {
   applyChange,
   encodeConfiguration,
   type ImpossibleChange,
   type MembershipChange,
-} from "./configuration.js";
+} from "./configuration.ts";
 
 /** The outcome of changeMembership(); when rejected, nothing was appended. */
 export type MembershipChangeResult =

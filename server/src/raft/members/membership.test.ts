@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { decodeConfiguration } from "../index.js";
-import { encode, Network } from "../network.test-support.js";
+import { decodeConfiguration } from "../index.ts";
+import { encode, Network } from "../network.test-support.ts";
 
 describe("the configuration that a driver follows", () => {
   test("Raft exposes the same configuration object until it changes", () => {

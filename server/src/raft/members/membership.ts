@@ -1,4 +1,4 @@
-import type { Configuration } from "./configuration.js";
+import type { Configuration } from "./configuration.ts";
 
 /** A configuration from the point of view of one node: who votes, and how many make a majority. */
 export class Membership {

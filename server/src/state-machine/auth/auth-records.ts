@@ -1,5 +1,5 @@
-import type { Key } from "../keys/key.js";
-import type { Value } from "../keys/value.js";
+import type { Key } from "../keys/key.ts";
+import type { Value } from "../keys/value.ts";
 
 // Users, roles and tokens are stored as ordinary entries, so that they are replicated, hashed, copied and
 // kept with their history like any other. Their keys begin with a zero byte, not with "/" as paths do, so no

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import type { CommandBody, DeleteRange, Fence, Range, TxnOperation } from "../command.js";
-import { compare, del, put, range, TestMachine, txn } from "../machine.test-support.js";
-import type { Result } from "../results/result.js";
-import { authKey, authOnKey, authValue, type RoleRecord, type Rule, rights } from "./auth-records.js";
+import type { CommandBody, DeleteRange, Fence, Range, TxnOperation } from "../command.ts";
+import { compare, del, put, range, TestMachine, txn } from "../machine.test-support.ts";
+import type { Result } from "../results/result.ts";
+import { authKey, authOnKey, authValue, type RoleRecord, type Rule, rights } from "./auth-records.ts";
 
 const anna = "anna";
 

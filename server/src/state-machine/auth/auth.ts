@@ -1,12 +1,12 @@
-import type { Command, CommandBody, Fence, Range, TxnOperation } from "../command.js";
-import { shownKey, subtreeEnd } from "../keys/key.js";
-import type { Mvcc } from "../keys/mvcc.js";
-import type { LeaseTable } from "../leases/lease.js";
-import type { LeaseId } from "../leases/lease-id.js";
-import { DEADLINES_LEVEL } from "../limits.js";
-import type { MemberTable } from "../members.js";
-import { reject } from "../results/rejection.js";
-import type { ErrorResult } from "../results/result.js";
+import type { Command, CommandBody, Fence, Range, TxnOperation } from "../command.ts";
+import { shownKey, subtreeEnd } from "../keys/key.ts";
+import type { Mvcc } from "../keys/mvcc.ts";
+import type { LeaseTable } from "../leases/lease.ts";
+import type { LeaseId } from "../leases/lease-id.ts";
+import { DEADLINES_LEVEL } from "../limits.ts";
+import type { MemberTable } from "../members.ts";
+import { reject } from "../results/rejection.ts";
+import type { ErrorResult } from "../results/result.ts";
 import {
   type AuthKind,
   authKey,
@@ -16,10 +16,10 @@ import {
   type PasswordRecord,
   type Right,
   type TokenRecord,
-} from "./auth-records.js";
-import { listNeeds, scopeBelow } from "./needs.js";
-import type { Scope } from "./rule-index.js";
-import { UserPermissions } from "./user-permissions.js";
+} from "./auth-records.ts";
+import { listNeeds, scopeBelow } from "./needs.ts";
+import type { Scope } from "./rule-index.ts";
+import { UserPermissions } from "./user-permissions.ts";
 
 /**
  * Checks permissions against the replicated state. Commands are checked when they are applied, so that

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { authKey, type Rule } from "./auth-records.js";
-import { scopeBelow, scopeOf } from "./needs.js";
-import { UserPermissions } from "./user-permissions.js";
+import { authKey, type Rule } from "./auth-records.ts";
+import { scopeBelow, scopeOf } from "./needs.ts";
+import { UserPermissions } from "./user-permissions.ts";
 
 const reading = (key: string, end: string): Rule => ({
   deny: false,

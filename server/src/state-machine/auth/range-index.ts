@@ -1,6 +1,6 @@
-import { type Key, subtreeEnd, subtreeStart } from "../keys/key.js";
-import type { Rule } from "./auth-records.js";
-import type { Scope } from "./rule-index.js";
+import { type Key, subtreeEnd, subtreeStart } from "../keys/key.ts";
+import type { Rule } from "./auth-records.ts";
+import type { Scope } from "./rule-index.ts";
 
 /** The keys from `from` up to but not including `to`. */
 export interface Interval {

@@ -1,7 +1,7 @@
-import type { KeyRange } from "../command.js";
-import { type Key, subtreeEnd, subtreeStart } from "../keys/key.js";
-import { OrderedKeys } from "../keys/ordered-keys.js";
-import type { Rule } from "./auth-records.js";
+import type { KeyRange } from "../command.ts";
+import { type Key, subtreeEnd, subtreeStart } from "../keys/key.ts";
+import { OrderedKeys } from "../keys/ordered-keys.ts";
+import type { Rule } from "./auth-records.ts";
 
 /** What an operation touches: a key or, with `recursive`, the key and everything below it. */
 export interface Scope {

@@ -1,5 +1,5 @@
-import type { Entry } from "../keys/entry.js";
-import { type AuthKind, type AuthRecords, authRange, authRecord, unescapedName } from "./auth-records.js";
+import type { Entry } from "../keys/entry.ts";
+import { type AuthKind, type AuthRecords, authRange, authRecord, unescapedName } from "./auth-records.ts";
 
 // How a backup stores users and their rights: the records of the state, one line of JSON each. Secrets are
 // stored only as hashes. The key that signs login tokens is left out, since anybody who had it could forge

@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
-import { type Right, type Rule, rights } from "./auth-records.js";
-import { scopeOf } from "./needs.js";
-import type { Scope } from "./rule-index.js";
-import { UserPermissions } from "./user-permissions.js";
+import { type Right, type Rule, rights } from "./auth-records.ts";
+import { scopeOf } from "./needs.ts";
+import type { Scope } from "./rule-index.ts";
+import { UserPermissions } from "./user-permissions.ts";
 
 it("permission checks agree with the deciding rule for arbitrary rule sets", () => {
   let state = 7;

@@ -1,14 +1,14 @@
-import { type Key, subtreeEnd, subtreeStart } from "../keys/key.js";
-import type { OrderedKeys } from "../keys/ordered-keys.js";
-import type { Right, RoleRecord, Rule } from "./auth-records.js";
+import { type Key, subtreeEnd, subtreeStart } from "../keys/key.ts";
+import type { OrderedKeys } from "../keys/ordered-keys.ts";
+import type { Right, RoleRecord, Rule } from "./auth-records.ts";
 import {
   type BoundedRange,
   type Interval,
   intervalsOfRule,
   intervalsOfScope,
   RangeIndex,
-} from "./range-index.js";
-import { RuleIndex, type Scope } from "./rule-index.js";
+} from "./range-index.ts";
+import { RuleIndex, type Scope } from "./rule-index.ts";
 
 const SLASH = 0x2f;
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import type { CommandBody } from "../command.js";
-import { del, put, TestMachine } from "../machine.test-support.js";
-import type { Change } from "./entry.js";
+import type { CommandBody } from "../command.ts";
+import { del, put, TestMachine } from "../machine.test-support.ts";
+import type { Change } from "./entry.ts";
 
 function guarded(): TestMachine {
   return new TestMachine().enableAuth("anna", "bert", "carl");

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { ChangeLog } from "./change-log.js";
-import type { Change } from "./entry.js";
+import { ChangeLog } from "./change-log.ts";
+import type { Change } from "./entry.ts";
 
 function change(seq: number, revision: number, size = 0): Change {
   const key = `k${seq}`;

@@ -1,7 +1,7 @@
-import { invariant } from "../invariant.js";
-import { CHANGE_LOG_BYTES_MAX, CHANGE_LOG_COUNT_MAX } from "../limits.js";
-import type { Change } from "./entry.js";
-import { StoredEntry } from "./stored-entry.js";
+import { invariant } from "../invariant.ts";
+import { CHANGE_LOG_BYTES_MAX, CHANGE_LOG_COUNT_MAX } from "../limits.ts";
+import type { Change } from "./entry.ts";
+import { StoredEntry } from "./stored-entry.ts";
 
 /** The memory overhead of a change beyond its key and values, in bytes. */
 const OVERHEAD_BYTES = 200;

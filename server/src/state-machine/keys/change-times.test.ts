@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { TIMES_LEVEL } from "../limits.js";
-import { del, put, TestMachine } from "../machine.test-support.js";
-import { timeOfChange } from "./entry.js";
+import { TIMES_LEVEL } from "../limits.ts";
+import { del, put, TestMachine } from "../machine.test-support.ts";
+import { timeOfChange } from "./entry.ts";
 
 function runAt(t, timeMs, body) {
   t.stamp = { timeMs, ledMs: 0 };

@@ -1,5 +1,5 @@
-import { type Digest, ENTRY_TAG } from "../hash.js";
-import type { Entry } from "./entry.js";
+import { type Digest, ENTRY_TAG } from "../hash.ts";
+import type { Entry } from "./entry.ts";
 
 /** Computes what a current version adds to the state hash. */
 export function digestEntry(digest: Digest, entry: Entry): void {

@@ -1,6 +1,6 @@
-import type { LeaseId } from "../leases/lease-id.js";
-import type { Key } from "./key.js";
-import type { Value } from "./value.js";
+import type { LeaseId } from "../leases/lease-id.ts";
+import type { Key } from "./key.ts";
+import type { Value } from "./value.ts";
 
 /** One version of a key. Immutable: a change makes a new one. */
 export interface Entry {

@@ -1,8 +1,8 @@
-import { keyOfCluster } from "../auth/auth-records.js";
-import { leaseIdHex } from "../leases/lease-id.js";
-import type { Entry } from "./entry.js";
-import { type Key, sequentialKey } from "./key.js";
-import { OrderedKeys } from "./ordered-keys.js";
+import { keyOfCluster } from "../auth/auth-records.ts";
+import { leaseIdHex } from "../leases/lease-id.ts";
+import type { Entry } from "./entry.ts";
+import { type Key, sequentialKey } from "./key.ts";
+import { OrderedKeys } from "./ordered-keys.ts";
 
 const markers = keyOfCluster("queued/");
 /** Matches a key whose last segment can be a lease ID. */

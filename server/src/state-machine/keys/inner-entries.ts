@@ -1,6 +1,6 @@
-import type { Entry } from "./entry.js";
-import { type Key, sequentialKey } from "./key.js";
-import { OrderedKeys } from "./ordered-keys.js";
+import type { Entry } from "./entry.ts";
+import { type Key, sequentialKey } from "./key.ts";
+import { OrderedKeys } from "./ordered-keys.ts";
 
 /** The kinds whose queues are directories below the lock's key. A mutex's queue is that key itself. */
 export const innerQueues: ReadonlyMap<string, string> = new Map([

@@ -1,7 +1,7 @@
-import type { Entry } from "./entry.js";
-import type { Key } from "./key.js";
-import type { Mvcc } from "./mvcc.js";
-import type { OrderedCursor } from "./ordered-keys.js";
+import type { Entry } from "./entry.ts";
+import type { Key } from "./key.ts";
+import type { Mvcc } from "./mvcc.ts";
+import type { OrderedCursor } from "./ordered-keys.ts";
 
 /** Walks, in order, the keys that exist at one revision. Any change of the store invalidates it. */
 export interface KeyCursor {

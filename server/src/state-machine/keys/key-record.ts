@@ -1,9 +1,9 @@
-import type { LeaseId } from "../leases/lease-id.js";
-import { attributed, type Entry } from "./entry.js";
-import type { Key } from "./key.js";
-import { OlderVersions } from "./older-versions.js";
-import { StoredEntry, type ValueSource } from "./stored-entry.js";
-import type { Value } from "./value.js";
+import type { LeaseId } from "../leases/lease-id.ts";
+import { attributed, type Entry } from "./entry.ts";
+import type { Key } from "./key.ts";
+import { OlderVersions } from "./older-versions.ts";
+import { StoredEntry, type ValueSource } from "./stored-entry.ts";
+import type { Value } from "./value.ts";
 
 /**
  * Number of records per block. Small enough to waste little memory in a small store and to allocate without a

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import type { Entry } from "./entry.js";
-import { KeyRecords } from "./key-records.js";
+import type { Entry } from "./entry.ts";
+import { KeyRecords } from "./key-records.ts";
 
 function entryOf(key: string, revision: number, user?: string): Entry {
   const entry = {

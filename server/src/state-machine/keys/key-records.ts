@@ -1,7 +1,7 @@
-import { invariant } from "../invariant.js";
-import type { Key } from "./key.js";
-import { BLOCK_RECORDS, KeyRecord, RecordBlock } from "./key-record.js";
-import { KeyTable } from "./key-table.js";
+import { invariant } from "../invariant.ts";
+import type { Key } from "./key.ts";
+import { BLOCK_RECORDS, KeyRecord, RecordBlock } from "./key-record.ts";
+import { KeyTable } from "./key-table.ts";
 
 /** The records of all keys that exist or have retained history. */
 export class KeyRecords {

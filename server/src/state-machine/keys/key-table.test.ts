@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { KeyTable } from "./key-table.js";
+import { KeyTable } from "./key-table.ts";
 
 it("the key table behaves like a Map for short keys, similar keys and keys with equal suffixes", () => {
   const table = new KeyTable<number>();

@@ -1,4 +1,4 @@
-import type { Key } from "./key.js";
+import type { Key } from "./key.ts";
 
 /**
  * Number of shards, a power of two. With a million keys, each holds about 16,000 and can be resized in a

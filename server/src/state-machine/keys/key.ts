@@ -1,4 +1,4 @@
-import { SEQUENTIAL_DIGITS } from "../limits.js";
+import { SEQUENTIAL_DIGITS } from "../limits.ts";
 
 /**
  * A key of the flat store: bytes, held as a string of one code unit (0 to 255) per byte, so that string order

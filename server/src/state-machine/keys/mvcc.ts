@@ -1,25 +1,25 @@
-import { Digest, type StateHash } from "../hash.js";
-import { invariant } from "../invariant.js";
-import type { LeaseId } from "../leases/lease-id.js";
-import { CHANGE_LOG_COUNT_MAX, VERSION_OVERHEAD_BYTES } from "../limits.js";
-import type { ImageChange, StateMeta, ValueSummary } from "../state-image.js";
-import type { StepBudget } from "../step-budget.js";
-import type { Steps } from "../steps.js";
-import type { ChangeLog } from "./change-log.js";
-import { attributed, type Change, type Entry, type HistoryReader, timeOfChange } from "./entry.js";
-import { digestEntry } from "./entry-digest.js";
-import { EtcdContenders } from "./etcd-contenders.js";
-import { InnerEntries } from "./inner-entries.js";
-import type { Key } from "./key.js";
-import type { KeyRecord } from "./key-record.js";
-import { KeyRecords } from "./key-records.js";
-import { OrderedKeys } from "./ordered-keys.js";
-import { RevisionIndex } from "./revision-index.js";
-import { loaded, staysInStorage, valueLength } from "./stored-entry.js";
-import { SupersededVersions } from "./superseded-versions.js";
-import { UserNames } from "./user-names.js";
-import type { Value } from "./value.js";
-import { Versions } from "./versions.js";
+import { Digest, type StateHash } from "../hash.ts";
+import { invariant } from "../invariant.ts";
+import type { LeaseId } from "../leases/lease-id.ts";
+import { CHANGE_LOG_COUNT_MAX, VERSION_OVERHEAD_BYTES } from "../limits.ts";
+import type { ImageChange, StateMeta, ValueSummary } from "../state-image.ts";
+import type { StepBudget } from "../step-budget.ts";
+import type { Steps } from "../steps.ts";
+import type { ChangeLog } from "./change-log.ts";
+import { attributed, type Change, type Entry, type HistoryReader, timeOfChange } from "./entry.ts";
+import { digestEntry } from "./entry-digest.ts";
+import { EtcdContenders } from "./etcd-contenders.ts";
+import { InnerEntries } from "./inner-entries.ts";
+import type { Key } from "./key.ts";
+import type { KeyRecord } from "./key-record.ts";
+import { KeyRecords } from "./key-records.ts";
+import { OrderedKeys } from "./ordered-keys.ts";
+import { RevisionIndex } from "./revision-index.ts";
+import { loaded, staysInStorage, valueLength } from "./stored-entry.ts";
+import { SupersededVersions } from "./superseded-versions.ts";
+import { UserNames } from "./user-names.ts";
+import type { Value } from "./value.ts";
+import { Versions } from "./versions.ts";
 
 /**
  * Returns the bytes that a retained version counts towards the store's size. A delete counts as a version

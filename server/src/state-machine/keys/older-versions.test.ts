@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { expect, it } from "vitest";
-import { OlderVersions } from "./older-versions.js";
+import { OlderVersions } from "./older-versions.ts";
 
 it("a history of several blocks behaves like a plain list through appends and compactions", async () => {
   const count = fc.oneof(fc.nat(3_000), fc.constantFrom(1, 1_023, 1_024, 1_025));

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { seeded } from "../machine.test-support.js";
-import { StepBudget } from "../step-budget.js";
-import { OrderedKeys } from "./ordered-keys.js";
+import { seeded } from "../machine.test-support.ts";
+import { StepBudget } from "../step-budget.ts";
+import { OrderedKeys } from "./ordered-keys.ts";
 
 function keysFrom(keys: OrderedKeys, from: string): string[] {
   const found: string[] = [];

@@ -1,6 +1,6 @@
-import { ORDERED_CHUNK_KEYS_MAX } from "../limits.js";
-import type { StepBudget } from "../step-budget.js";
-import type { Key } from "./key.js";
+import { ORDERED_CHUNK_KEYS_MAX } from "../limits.ts";
+import type { StepBudget } from "../step-budget.ts";
+import type { Key } from "./key.ts";
 
 /**
  * The sampling interval for dividing keys into parts. It is prime, since key patterns often repeat with a

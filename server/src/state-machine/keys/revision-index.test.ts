@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { del, put, seeded, TestMachine, txn } from "../machine.test-support.js";
+import { del, put, seeded, TestMachine, txn } from "../machine.test-support.ts";
 
 it("the revision index tracks the first change of every readable revision, and the number of retained changes", () => {
   const random = seeded(1);

@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
-import type { CommandBody } from "../command.js";
-import { compareValue, del, put, range, seeded, TestMachine, txn } from "../machine.test-support.js";
-import type { Result } from "../results/result.js";
-import { resultBytes } from "../results/result-bytes.js";
-import { omitsValues } from "../results/result-loading.js";
+import type { CommandBody } from "../command.ts";
+import { compareValue, del, put, range, seeded, TestMachine, txn } from "../machine.test-support.ts";
+import type { Result } from "../results/result.ts";
+import { resultBytes } from "../results/result-bytes.ts";
+import { omitsValues } from "../results/result-loading.ts";
 
 const coldMachine = (): TestMachine => new TestMachine({}, { inlineValueBytesMax: 0, changeLogBytesMax: 0 });
 

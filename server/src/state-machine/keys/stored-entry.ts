@@ -1,8 +1,8 @@
-import { isAuthKey } from "../auth/auth-records.js";
-import type { LeaseId } from "../leases/lease-id.js";
-import { attributed, type Entry } from "./entry.js";
-import type { Key } from "./key.js";
-import type { Value } from "./value.js";
+import { isAuthKey } from "../auth/auth-records.ts";
+import type { LeaseId } from "../leases/lease-id.ts";
+import { attributed, type Entry } from "./entry.ts";
+import type { Key } from "./key.ts";
+import type { Value } from "./value.ts";
 
 /** Reads the value written by a change. */
 export interface ValueSource {

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { UserNames } from "./user-names.js";
+import { UserNames } from "./user-names.ts";
 
 it("interns user names in a bounded cache", () => {
   const names = new UserNames();

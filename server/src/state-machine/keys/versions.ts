@@ -1,9 +1,9 @@
-import { invariant } from "../invariant.js";
-import type { StepBudget } from "../step-budget.js";
-import type { ChangeLog } from "./change-log.js";
-import type { Change, Entry, HistoryReader, ImageChange } from "./entry.js";
-import { StoredEntry, type ValueSource } from "./stored-entry.js";
-import type { Value } from "./value.js";
+import { invariant } from "../invariant.ts";
+import type { StepBudget } from "../step-budget.ts";
+import type { ChangeLog } from "./change-log.ts";
+import type { Change, Entry, HistoryReader, ImageChange } from "./entry.ts";
+import { StoredEntry, type ValueSource } from "./stored-entry.ts";
+import type { Value } from "./value.ts";
 
 /** The step budget cost of a storage read, which may wait for the disk. */
 const STORAGE_READ_UNITS = 32;

@@ -1,5 +1,5 @@
-import { Digest, LEASE_TAG } from "../hash.js";
-import { FIRST_LEASE_ID_MAX, FIRST_LEASE_ID_MIN } from "../limits.js";
+import { Digest, LEASE_TAG } from "../hash.ts";
+import { FIRST_LEASE_ID_MAX, FIRST_LEASE_ID_MIN } from "../limits.ts";
 
 /** Derives the first generated lease ID of a history from random texts. Must be the same on every node. */
 export function firstLeaseIdFrom(texts: readonly string[]): number {

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { authKey, authValue } from "../auth/auth-records.js";
-import { DEADLINES_LEVEL, FIRST_LEASE_ID_MIN, TIMES_LEVEL } from "../limits.js";
-import { compare, del, put, TestMachine, txn } from "../machine.test-support.js";
+import { authKey, authValue } from "../auth/auth-records.ts";
+import { DEADLINES_LEVEL, FIRST_LEASE_ID_MIN, TIMES_LEVEL } from "../limits.ts";
+import { compare, del, put, TestMachine, txn } from "../machine.test-support.ts";
 
 function atLevel16(bounds = {}) {
   const t = new TestMachine(bounds);

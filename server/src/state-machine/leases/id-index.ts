@@ -1,6 +1,6 @@
-import type { Key } from "../keys/key.js";
-import { OrderedKeys } from "../keys/ordered-keys.js";
-import { type LeaseId, leaseIdOf } from "./lease-id.js";
+import type { Key } from "../keys/key.ts";
+import { OrderedKeys } from "../keys/ordered-keys.ts";
+import { type LeaseId, leaseIdOf } from "./lease-id.ts";
 
 /** Lease IDs in unsigned numeric order, for paginated listing. Negative IDs sort last. */
 export class IdIndex {

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { IdTable } from "./id-table.js";
+import { IdTable } from "./id-table.ts";
 
 it("the id table behaves like a Map for consecutive and very large ids", () => {
   const table = new IdTable<number>();

@@ -1,4 +1,4 @@
-import type { LeaseId } from "./lease-id.js";
+import type { LeaseId } from "./lease-id.ts";
 
 /**
  * Number of shards, a power of two. With a million leases, each holds about 16,000 and can be resized in a

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { put, TestMachine } from "../machine.test-support.js";
-import { leaseAliasOf } from "./lease-aliases.js";
+import { put, TestMachine } from "../machine.test-support.ts";
+import { leaseAliasOf } from "./lease-aliases.ts";
 
 const ids = ["7587869753155676939", "7587869753155676940", "-5"] as const;
 

@@ -1,7 +1,7 @@
-import type { CommandBody, Compare, TxnOperation } from "../command.js";
-import { Digest, LEASE_TAG } from "../hash.js";
-import { OrderedKeys } from "../keys/ordered-keys.js";
-import { type LeaseId, leaseIdOf } from "./lease-id.js";
+import type { CommandBody, Compare, TxnOperation } from "../command.ts";
+import { Digest, LEASE_TAG } from "../hash.ts";
+import { OrderedKeys } from "../keys/ordered-keys.ts";
+import { type LeaseId, leaseIdOf } from "./lease-id.ts";
 
 /**
  * Aliases range from this value to twice this value: below generated IDs, and far above IDs that clients

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import type { Key } from "../keys/key.js";
-import { OrderedKeys } from "../keys/ordered-keys.js";
-import { put, TestMachine } from "../machine.test-support.js";
-import { Lease } from "./lease.js";
+import type { Key } from "../keys/key.ts";
+import { OrderedKeys } from "../keys/ordered-keys.ts";
+import { put, TestMachine } from "../machine.test-support.ts";
+import { Lease } from "./lease.ts";
 
 /** A key set that counts its operations. An iteration counts once per key. */
 class CountingKeys extends OrderedKeys {

@@ -1,7 +1,7 @@
-import type { StepBudget } from "../step-budget.js";
-import type { Steps } from "../steps.js";
-import type { Writer } from "../writer.js";
-import type { Lease, LeaseTable } from "./lease.js";
+import type { StepBudget } from "../step-budget.ts";
+import type { Steps } from "../steps.ts";
+import type { Writer } from "../writer.ts";
+import type { Lease, LeaseTable } from "./lease.ts";
 
 /**
  * Ends a lease and deletes its keys, in steps. Keys are deleted in order, since every node must make the same

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { FIRST_LEASE_ID_MAX, FIRST_LEASE_ID_MIN, LEASE_ID_MAX } from "../limits.js";
-import { del, put, TestMachine } from "../machine.test-support.js";
+import { FIRST_LEASE_ID_MAX, FIRST_LEASE_ID_MIN, LEASE_ID_MAX } from "../limits.ts";
+import { del, put, TestMachine } from "../machine.test-support.ts";
 
 const keysOf = (t: TestMachine, lease: number) => [...(t.machine.leaseInfo(lease)?.keys() ?? [])].sort();
 

@@ -1,22 +1,22 @@
-import type { ClientInfo, Grant, ImportedLease } from "../command.js";
-import { Digest, LEASE_TAG, RESULT_TAG, type StateHash } from "../hash.js";
-import { invariant } from "../invariant.js";
-import type { Key } from "../keys/key.js";
-import { OrderedKeys } from "../keys/ordered-keys.js";
-import { FIRST_LEASE_ID_MIN, LEASE_ID_MAX, type LeaseBounds } from "../limits.js";
-import { reject } from "../results/rejection.js";
-import type { ErrorResult, Result } from "../results/result.js";
-import { feedResult } from "../results/result-digest.js";
-import type { LeaseImage } from "../state-image.js";
-import type { StepBudget } from "../step-budget.js";
-import { IdIndex } from "./id-index.js";
-import { IdTable } from "./id-table.js";
-import { LeaseAliases } from "./lease-aliases.js";
-import type { LeaseId } from "./lease-id.js";
-import { OwnerShares } from "./owner-shares.js";
-import { type KeptResult, Session } from "./session.js";
-import type { SharedEntries } from "./shared-entries.js";
-import { type Queued, TimerQueue } from "./timer-queue.js";
+import type { ClientInfo, Grant, ImportedLease } from "../command.ts";
+import { Digest, LEASE_TAG, RESULT_TAG, type StateHash } from "../hash.ts";
+import { invariant } from "../invariant.ts";
+import type { Key } from "../keys/key.ts";
+import { OrderedKeys } from "../keys/ordered-keys.ts";
+import { FIRST_LEASE_ID_MIN, LEASE_ID_MAX, type LeaseBounds } from "../limits.ts";
+import { reject } from "../results/rejection.ts";
+import type { ErrorResult, Result } from "../results/result.ts";
+import { feedResult } from "../results/result-digest.ts";
+import type { LeaseImage } from "../state-image.ts";
+import type { StepBudget } from "../step-budget.ts";
+import { IdIndex } from "./id-index.ts";
+import { IdTable } from "./id-table.ts";
+import { LeaseAliases } from "./lease-aliases.ts";
+import type { LeaseId } from "./lease-id.ts";
+import { OwnerShares } from "./owner-shares.ts";
+import { type KeptResult, Session } from "./session.ts";
+import type { SharedEntries } from "./shared-entries.ts";
+import { type Queued, TimerQueue } from "./timer-queue.ts";
 
 /** A lease as the rest of the server sees it. */
 export interface LeaseInfo {

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { SESSION_RESULTS_MAX } from "../limits.js";
-import { put, TestMachine, txn } from "../machine.test-support.js";
-import { StateMachine } from "../state-machine.js";
-import { Session } from "./session.js";
+import { SESSION_RESULTS_MAX } from "../limits.ts";
+import { put, TestMachine, txn } from "../machine.test-support.ts";
+import { StateMachine } from "../state-machine.ts";
+import { Session } from "./session.ts";
 
 describe("exactly-once", () => {
   it("a retry returns the original result and applies nothing", () => {

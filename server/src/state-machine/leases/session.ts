@@ -1,9 +1,9 @@
-import type { Digest } from "../hash.js";
-import { SESSION_RESULTS_MAX } from "../limits.js";
-import { isWithdrawn } from "../mutation-withdrawal.js";
-import type { Result } from "../results/result.js";
-import { resultBytes } from "../results/result-bytes.js";
-import type { SessionImage } from "../state-image.js";
+import type { Digest } from "../hash.ts";
+import { SESSION_RESULTS_MAX } from "../limits.ts";
+import { isWithdrawn } from "../mutation-withdrawal.ts";
+import type { Result } from "../results/result.ts";
+import { resultBytes } from "../results/result-bytes.ts";
+import type { SessionImage } from "../state-image.ts";
 
 /** A retained result, with what it added to the hash and the size, so that forgetting it need not read it. */
 export interface KeptResult {

@@ -1,7 +1,7 @@
-import type { Entry } from "../keys/entry.js";
-import type { Key } from "../keys/key.js";
-import { StoredEntry } from "../keys/stored-entry.js";
-import type { RangeEntry, Result } from "../results/result.js";
+import type { Entry } from "../keys/entry.ts";
+import type { Key } from "../keys/key.ts";
+import { StoredEntry } from "../keys/stored-entry.ts";
+import type { RangeEntry, Result } from "../results/result.ts";
 
 /**
  * Deduplicates the entries of restored session results against the store and each other, as they were before

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { leaseBounds } from "../limits.js";
-import { TestMachine } from "../machine.test-support.js";
+import { leaseBounds } from "../limits.ts";
+import { TestMachine } from "../machine.test-support.ts";
 
 const STEP_UNITS = 1_000;
 

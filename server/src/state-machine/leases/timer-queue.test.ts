@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { type Queued, TimerQueue } from "./timer-queue.js";
+import { type Queued, TimerQueue } from "./timer-queue.ts";
 
 test("the timer queue returns items in deadline order after arbitrary insertions and removals", () => {
   const queue = new TimerQueue<Queued>();

@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
-import type { CommandBody } from "../command.js";
-import { put, TestMachine } from "../machine.test-support.js";
-import { isWithdrawn, withdrawal } from "../mutation-withdrawal.js";
-import { Session } from "./session.js";
-import { isOvertaken } from "./write-order.js";
+import type { CommandBody } from "../command.ts";
+import { put, TestMachine } from "../machine.test-support.ts";
+import { isWithdrawn, withdrawal } from "../mutation-withdrawal.ts";
+import { Session } from "./session.ts";
+import { isOvertaken } from "./write-order.ts";
 
 function setUp() {
   const t = new TestMachine();

@@ -1,7 +1,7 @@
-import { isWithdrawn } from "../mutation-withdrawal.js";
-import { reject } from "../results/rejection.js";
-import type { ErrorResult } from "../results/result.js";
-import type { Session } from "./session.js";
+import { isWithdrawn } from "../mutation-withdrawal.ts";
+import { reject } from "../results/rejection.ts";
+import type { ErrorResult } from "../results/result.ts";
+import type { Session } from "./session.ts";
 
 // Invariant: the ordered mutations of a session are executed in the order of their sequence numbers.
 //

@@ -1,6 +1,6 @@
-import { type Key, subtreeEnd, subtreeStart } from "../keys/key.js";
-import { cursorAt } from "../keys/key-cursor.js";
-import type { Mvcc } from "../keys/mvcc.js";
+import { type Key, subtreeEnd, subtreeStart } from "../keys/key.ts";
+import { cursorAt } from "../keys/key-cursor.ts";
+import type { Mvcc } from "../keys/mvcc.ts";
 
 /** The result of counting one batch of a key's children. */
 export interface ChildCount {

@@ -1,13 +1,13 @@
-import type { Range } from "../command.js";
-import type { Key } from "../keys/key.js";
-import { subtreeEnd, subtreeStart } from "../keys/key.js";
-import { cursorAt, type KeyCursor } from "../keys/key-cursor.js";
-import type { Mvcc } from "../keys/mvcc.js";
-import type { RangeResult } from "../results/result.js";
-import type { StepBudget } from "../step-budget.js";
-import type { Steps } from "../steps.js";
-import { countChildren } from "./child-count.js";
-import { Page, type ReadPlace, returned } from "./page.js";
+import type { Range } from "../command.ts";
+import type { Key } from "../keys/key.ts";
+import { subtreeEnd, subtreeStart } from "../keys/key.ts";
+import { cursorAt, type KeyCursor } from "../keys/key-cursor.ts";
+import type { Mvcc } from "../keys/mvcc.ts";
+import type { RangeResult } from "../results/result.ts";
+import type { StepBudget } from "../step-budget.ts";
+import type { Steps } from "../steps.ts";
+import { countChildren } from "./child-count.ts";
+import { Page, type ReadPlace, returned } from "./page.ts";
 
 const SLASH = 0x2f;
 /** The number of keys visited per batch when counting children, which takes a fraction of a millisecond. */

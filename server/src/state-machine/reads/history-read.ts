@@ -1,9 +1,9 @@
-import type { Change } from "../keys/entry.js";
-import type { Key } from "../keys/key.js";
-import type { Mvcc } from "../keys/mvcc.js";
-import { reject } from "../results/rejection.js";
-import type { ErrorResult } from "../results/result.js";
-import { checkRevision } from "./range-read.js";
+import type { Change } from "../keys/entry.ts";
+import type { Key } from "../keys/key.ts";
+import type { Mvcc } from "../keys/mvcc.ts";
+import { reject } from "../results/rejection.ts";
+import type { ErrorResult } from "../results/result.ts";
+import { checkRevision } from "./range-read.ts";
 
 /** Selects the changes of a key at revisions `from` to `to`, both included. */
 export interface HistoryRange {

@@ -1,10 +1,10 @@
-import type { Range } from "../command.js";
-import { type Entry, listed } from "../keys/entry.js";
-import { loaded } from "../keys/stored-entry.js";
-import type { Versions } from "../keys/versions.js";
-import { PAGE_STORAGE_READS_MAX } from "../limits.js";
-import type { RangeEntry } from "../results/result.js";
-import { nodeBytes } from "../results/result-bytes.js";
+import type { Range } from "../command.ts";
+import { type Entry, listed } from "../keys/entry.ts";
+import { loaded } from "../keys/stored-entry.ts";
+import type { Versions } from "../keys/versions.ts";
+import { PAGE_STORAGE_READS_MAX } from "../limits.ts";
+import type { RangeEntry } from "../results/result.ts";
+import { nodeBytes } from "../results/result-bytes.ts";
 
 /**
  * Whether a read is part of a log entry. If so, its values are loaded only after the result is truncated;

@@ -1,14 +1,14 @@
-import type { KeyRange, Range } from "../command.js";
-import type { Entry } from "../keys/entry.js";
-import type { Key } from "../keys/key.js";
-import { cursorAt } from "../keys/key-cursor.js";
-import type { Mvcc } from "../keys/mvcc.js";
-import { reject } from "../results/rejection.js";
-import type { ErrorResult, RangeEntry, RangeResult } from "../results/result.js";
-import type { StepBudget } from "../step-budget.js";
-import type { Steps } from "../steps.js";
-import { readChildren } from "./children-read.js";
-import { Page, type ReadPlace, returned } from "./page.js";
+import type { KeyRange, Range } from "../command.ts";
+import type { Entry } from "../keys/entry.ts";
+import type { Key } from "../keys/key.ts";
+import { cursorAt } from "../keys/key-cursor.ts";
+import type { Mvcc } from "../keys/mvcc.ts";
+import { reject } from "../results/rejection.ts";
+import type { ErrorResult, RangeEntry, RangeResult } from "../results/result.ts";
+import type { StepBudget } from "../step-budget.ts";
+import type { Steps } from "../steps.ts";
+import { readChildren } from "./children-read.ts";
+import { Page, type ReadPlace, returned } from "./page.ts";
 
 /**
  * Checks that `revision` is readable (0 means the current revision). Returns INVALID_ARGUMENT if it is

@@ -1,10 +1,10 @@
-import { type Key, subtreeEnd, subtreeStart } from "../keys/key.js";
-import { cursorAt } from "../keys/key-cursor.js";
-import type { Mvcc } from "../keys/mvcc.js";
-import { valueLength } from "../keys/stored-entry.js";
-import type { Usage } from "../space/quota.js";
-import type { StepBudget } from "../step-budget.js";
-import type { Steps } from "../steps.js";
+import { type Key, subtreeEnd, subtreeStart } from "../keys/key.ts";
+import { cursorAt } from "../keys/key-cursor.ts";
+import type { Mvcc } from "../keys/mvcc.ts";
+import { valueLength } from "../keys/stored-entry.ts";
+import type { Usage } from "../space/quota.ts";
+import type { StepBudget } from "../step-budget.ts";
+import type { Steps } from "../steps.ts";
 
 /** The size of a part of a subtree. */
 export interface Measured {

@@ -1,5 +1,5 @@
-import type { ChangeLog } from "../keys/change-log.js";
-import type { Key } from "../keys/key.js";
+import type { ChangeLog } from "../keys/change-log.ts";
+import type { Key } from "../keys/key.ts";
 
 /**
  * Whether no key in [`from`, `end`) changed after `revision`, up to the change `lastSeq`. `end` is "" for no

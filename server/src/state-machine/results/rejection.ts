@@ -1,4 +1,4 @@
-import type { ErrorResult, RejectionCode } from "./result.js";
+import type { ErrorResult, RejectionCode } from "./result.ts";
 
 /**
  * Builds the result of a rejected command or read, which changed nothing. `revision` is as in ErrorResult.

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { bytes, del, put, range, TestMachine, txn } from "../machine.test-support.js";
-import type { Result } from "./result.js";
-import { boundedResult, resultBytes } from "./result-bytes.js";
+import { bytes, del, put, range, TestMachine, txn } from "../machine.test-support.ts";
+import type { Result } from "./result.ts";
+import { boundedResult, resultBytes } from "./result-bytes.ts";
 
 function results(): { readonly deleted: Result; readonly read: Result } {
   const t = new TestMachine();

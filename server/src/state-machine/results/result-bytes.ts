@@ -1,7 +1,7 @@
-import type { Entry } from "../keys/entry.js";
-import { valueLength, withValue } from "../keys/stored-entry.js";
-import { RESULT_BYTES_MAX } from "../limits.js";
-import type { DeleteResult, RangeEntry, Result } from "./result.js";
+import type { Entry } from "../keys/entry.ts";
+import { valueLength, withValue } from "../keys/stored-entry.ts";
+import { RESULT_BYTES_MAX } from "../limits.ts";
+import type { DeleteResult, RangeEntry, Result } from "./result.ts";
 
 /** The overhead of a result beyond its keys, values and strings, in bytes. */
 const OVERHEAD_BYTES = 64;

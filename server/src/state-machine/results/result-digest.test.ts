@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { Digest, RESULT_TAG } from "../hash.js";
-import type { Entry } from "../keys/entry.js";
-import { bytes } from "../machine.test-support.js";
-import type { Result } from "./result.js";
-import { feedResult } from "./result-digest.js";
+import { Digest, RESULT_TAG } from "../hash.ts";
+import type { Entry } from "../keys/entry.ts";
+import { bytes } from "../machine.test-support.ts";
+import type { Result } from "./result.ts";
+import { feedResult } from "./result-digest.ts";
 
 function digestOf(result: Result): readonly [number, number] {
   const digest = new Digest();

@@ -1,6 +1,6 @@
-import type { Digest } from "../hash.js";
-import type { Entry } from "../keys/entry.js";
-import type { Result } from "./result.js";
+import type { Digest } from "../hash.ts";
+import type { Entry } from "../keys/entry.ts";
+import type { Result } from "./result.ts";
 
 /**
  * Hashes a retained result, so that nodes that would respond differently to a retry have different hashes. An

@@ -1,10 +1,10 @@
-import type { Entry } from "../keys/entry.js";
-import { loaded, StoredEntry } from "../keys/stored-entry.js";
-import { RESULT_BYTES_MAX, SESSIONLESS_LOADED_BYTES_MAX } from "../limits.js";
-import type { StepBudget } from "../step-budget.js";
-import type { Steps } from "../steps.js";
-import type { RangeEntry, Result } from "./result.js";
-import { type ByteBudget, omitted } from "./result-bytes.js";
+import type { Entry } from "../keys/entry.ts";
+import { loaded, StoredEntry } from "../keys/stored-entry.ts";
+import { RESULT_BYTES_MAX, SESSIONLESS_LOADED_BYTES_MAX } from "../limits.ts";
+import type { StepBudget } from "../step-budget.ts";
+import type { Steps } from "../steps.ts";
+import type { RangeEntry, Result } from "./result.ts";
+import { type ByteBudget, omitted } from "./result-bytes.ts";
 
 /** Returns the total size of a result's values that have not been loaded from storage. */
 export function storedBytes(result: Result): number {

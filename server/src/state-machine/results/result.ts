@@ -1,6 +1,6 @@
-import type { Entry } from "../keys/entry.js";
-import type { Key } from "../keys/key.js";
-import type { LeaseId } from "../leases/lease-id.js";
+import type { Entry } from "../keys/entry.ts";
+import type { Key } from "../keys/key.ts";
+import type { LeaseId } from "../leases/lease-id.ts";
 
 /** What a command or a read returned. */
 export type Result =

@@ -1,4 +1,4 @@
-import { Digest, LIMITS_TAG, type StateHash } from "../hash.js";
+import { Digest, LIMITS_TAG, type StateHash } from "../hash.ts";
 
 /**
  * Limits that all nodes must enforce identically, and that are therefore replicated through the log instead

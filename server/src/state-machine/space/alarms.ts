@@ -1,9 +1,9 @@
-import { isAuthKey } from "../auth/auth-records.js";
-import type { CommandBody, SetAlarm, TxnOperation } from "../command.js";
-import { ALARMS_MAX } from "../limits.js";
-import { reject } from "../results/rejection.js";
-import type { ErrorResult } from "../results/result.js";
-import type { Limits } from "./agreed-limits.js";
+import { isAuthKey } from "../auth/auth-records.ts";
+import type { CommandBody, SetAlarm, TxnOperation } from "../command.ts";
+import { ALARMS_MAX } from "../limits.ts";
+import { reject } from "../results/rejection.ts";
+import type { ErrorResult } from "../results/result.ts";
+import type { Limits } from "./agreed-limits.ts";
 
 /** Returns the limits with an alarm raised or cleared. */
 export function withAlarm(

@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
-import type { TxnOperation } from "../command.js";
-import { StateHash } from "../hash.js";
-import { GROWTH_STOPPED_BYTES, QUOTAS_MAX, RESERVE } from "../limits.js";
-import { compare, del, put, range, seeded, TestMachine, txn } from "../machine.test-support.js";
-import { finish, type Steps } from "../steps.js";
-import { QuotaTable, type Usage } from "./quota.js";
+import type { TxnOperation } from "../command.ts";
+import { StateHash } from "../hash.ts";
+import { GROWTH_STOPPED_BYTES, QUOTAS_MAX, RESERVE } from "../limits.ts";
+import { compare, del, put, range, seeded, TestMachine, txn } from "../machine.test-support.ts";
+import { finish, type Steps } from "../steps.ts";
+import { QuotaTable, type Usage } from "./quota.ts";
 
 function* usageOf(usage: Usage): Steps<Usage> {
   yield;

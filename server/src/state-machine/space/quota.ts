@@ -1,9 +1,9 @@
-import { Digest, QUOTA_TAG, type StateHash, USAGE_TAG } from "../hash.js";
-import type { Key } from "../keys/key.js";
-import { QUOTAS_MAX } from "../limits.js";
-import { reject } from "../results/rejection.js";
-import type { ErrorResult } from "../results/result.js";
-import type { Steps } from "../steps.js";
+import { Digest, QUOTA_TAG, type StateHash, USAGE_TAG } from "../hash.ts";
+import type { Key } from "../keys/key.ts";
+import { QUOTAS_MAX } from "../limits.ts";
+import { reject } from "../results/rejection.ts";
+import type { ErrorResult } from "../results/result.ts";
+import type { Steps } from "../steps.ts";
 
 /** The limits on a subtree (a key and everything below it). */
 export interface Quota {

@@ -1,18 +1,18 @@
-import type { DeleteRange, Put } from "../command.js";
-import { type Key, sequentialKey, shownKey } from "../keys/key.js";
-import { KeyTable } from "../keys/key-table.js";
-import { type Mvcc, versionBytes } from "../keys/mvcc.js";
-import { valueLength } from "../keys/stored-entry.js";
-import { GROWTH_STOPPED_BYTES, RESERVE } from "../limits.js";
-import { walkKeys } from "../reads/range-read.js";
-import { reject } from "../results/rejection.js";
-import type { ErrorResult } from "../results/result.js";
-import type { StepBudget } from "../step-budget.js";
-import type { Steps } from "../steps.js";
-import { rangesOf } from "../writer.js";
-import type { AgreedLimits } from "./agreed-limits.js";
-import type { QuotaRecord, QuotaTable, Usage } from "./quota.js";
-import { growthStopped } from "./stopped-growth.js";
+import type { DeleteRange, Put } from "../command.ts";
+import { type Key, sequentialKey, shownKey } from "../keys/key.ts";
+import { KeyTable } from "../keys/key-table.ts";
+import { type Mvcc, versionBytes } from "../keys/mvcc.ts";
+import { valueLength } from "../keys/stored-entry.ts";
+import { GROWTH_STOPPED_BYTES, RESERVE } from "../limits.ts";
+import { walkKeys } from "../reads/range-read.ts";
+import { reject } from "../results/rejection.ts";
+import type { ErrorResult } from "../results/result.ts";
+import type { StepBudget } from "../step-budget.ts";
+import type { Steps } from "../steps.ts";
+import { rangesOf } from "../writer.ts";
+import type { AgreedLimits } from "./agreed-limits.ts";
+import type { QuotaRecord, QuotaTable, Usage } from "./quota.ts";
+import { growthStopped } from "./stopped-growth.ts";
 
 const NO_RESERVE: Usage = { keys: 0, bytes: 0 };
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { VERSION_OVERHEAD_BYTES as overhead } from "../limits.js";
-import { del, put, seeded, TestMachine, txn } from "../machine.test-support.js";
-import { StateMachine } from "../state-machine.js";
+import { VERSION_OVERHEAD_BYTES as overhead } from "../limits.ts";
+import { del, put, seeded, TestMachine, txn } from "../machine.test-support.ts";
+import { StateMachine } from "../state-machine.ts";
 
 /** The space used by "/k" with a value of this size. */
 const bytesOf = (value: number) => 2 + value + overhead;

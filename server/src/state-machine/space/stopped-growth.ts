@@ -1,8 +1,8 @@
-import type { CommandBody } from "../command.js";
-import { GROWTH_STOPPED_BYTES } from "../limits.js";
-import { reject } from "../results/rejection.js";
-import type { ErrorResult } from "../results/result.js";
-import type { Limits } from "./agreed-limits.js";
+import type { CommandBody } from "../command.ts";
+import { GROWTH_STOPPED_BYTES } from "../limits.ts";
+import { reject } from "../results/rejection.ts";
+import type { ErrorResult } from "../results/result.ts";
+import type { Limits } from "./agreed-limits.ts";
 
 /** The error for a write that needs space while too many nodes are low on it. */
 export function growthStopped(): ErrorResult {

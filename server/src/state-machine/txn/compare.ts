@@ -1,15 +1,15 @@
-import type { Compare, Relation } from "../command.js";
-import type { Entry } from "../keys/entry.js";
-import { type Key, subtreeEnd, subtreeStart } from "../keys/key.js";
-import type { Mvcc } from "../keys/mvcc.js";
-import { valueLength } from "../keys/stored-entry.js";
-import { compareValues } from "../keys/value.js";
-import { compareLeaseIds } from "../leases/lease-id.js";
-import { COMPARED_VALUE, TXN_COMPARED_BYTES_MAX } from "../limits.js";
-import { reject } from "../results/rejection.js";
-import type { ErrorResult } from "../results/result.js";
-import type { StepBudget } from "../step-budget.js";
-import type { Steps } from "../steps.js";
+import type { Compare, Relation } from "../command.ts";
+import type { Entry } from "../keys/entry.ts";
+import { type Key, subtreeEnd, subtreeStart } from "../keys/key.ts";
+import type { Mvcc } from "../keys/mvcc.ts";
+import { valueLength } from "../keys/stored-entry.ts";
+import { compareValues } from "../keys/value.ts";
+import { compareLeaseIds } from "../leases/lease-id.ts";
+import { COMPARED_VALUE, TXN_COMPARED_BYTES_MAX } from "../limits.ts";
+import { reject } from "../results/rejection.ts";
+import type { ErrorResult } from "../results/result.ts";
+import type { StepBudget } from "../step-budget.ts";
+import type { Steps } from "../steps.ts";
 
 /**
  * Evaluates a compare against the current state, in steps if it covers several keys. It must hold for every

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import type { TxnOperation } from "../command.js";
-import { TXN_DEPTH_MAX } from "../limits.js";
-import { compare, del, put, range, txn } from "../machine.test-support.js";
-import { checkTxn } from "./txn-check.js";
+import type { TxnOperation } from "../command.ts";
+import { TXN_DEPTH_MAX } from "../limits.ts";
+import { compare, del, put, range, txn } from "../machine.test-support.ts";
+import { checkTxn } from "./txn-check.ts";
 
 const defect = (...operations: TxnOperation[]) => checkTxn(txn([], operations))?.kind;
 const times = <T>(count: number, make: (at: number) => T) =>

@@ -1,6 +1,6 @@
-import type { DeleteRange, Txn, TxnOperation } from "../command.js";
-import { type Key, subtreeEnd, subtreeStart } from "../keys/key.js";
-import { SEQUENTIAL_DIGITS, TXN_DEPTH_MAX, TXN_OPERATIONS_MAX_DEFAULT } from "../limits.js";
+import type { DeleteRange, Txn, TxnOperation } from "../command.ts";
+import { type Key, subtreeEnd, subtreeStart } from "../keys/key.ts";
+import { SEQUENTIAL_DIGITS, TXN_DEPTH_MAX, TXN_OPERATIONS_MAX_DEFAULT } from "../limits.ts";
 
 /** A defect of a transaction that does not depend on the state. */
 export type TxnDefect =

@@ -1,4 +1,4 @@
-import type { CommandBody, Compare, Txn, TxnOperation } from "../command.js";
+import type { CommandBody, Compare, Txn, TxnOperation } from "../command.ts";
 
 /** Whether no branch of a transaction puts or deletes. */
 export function isReadOnly(txn: Txn): boolean {

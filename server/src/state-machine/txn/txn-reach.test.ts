@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import type { TxnOperation } from "../command.js";
-import { compare, del, put, range, subtreeOf, TestMachine, txn } from "../machine.test-support.js";
+import type { TxnOperation } from "../command.ts";
+import { compare, del, put, range, subtreeOf, TestMachine, txn } from "../machine.test-support.ts";
 
 const t = new TestMachine();
 for (const key of ["/a", "/a-b", "/a/1", "/a/2", "/a/2/x", "/a/2/y", "/a/3", "/b"]) t.run(put(key));

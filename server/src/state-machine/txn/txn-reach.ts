@@ -1,6 +1,6 @@
-import type { Compare, KeyRange, Range, Txn } from "../command.js";
-import { subtreeEnd, subtreeStart } from "../keys/key.js";
-import type { Mvcc } from "../keys/mvcc.js";
+import type { Compare, KeyRange, Range, Txn } from "../command.ts";
+import { subtreeEnd, subtreeStart } from "../keys/key.ts";
+import type { Mvcc } from "../keys/mvcc.ts";
 
 /**
  * Returns an upper bound on the keys visited by a transaction's comparisons and reads, in both branches.

@@ -8,7 +8,7 @@ import {
   subtreeOf,
   TestMachine,
   txn,
-} from "../machine.test-support.js";
+} from "../machine.test-support.ts";
 
 describe("compares", () => {
   const succeeded = (t: TestMachine, ...compares: Parameters<typeof txn>[0]) => {

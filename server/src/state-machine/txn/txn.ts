@@ -1,18 +1,18 @@
-import type { DeleteRange, Put, Txn, TxnOperation } from "../command.js";
-import type { Mvcc } from "../keys/mvcc.js";
-import { valueLength } from "../keys/stored-entry.js";
-import { TXN_KEPT_BYTES_MAX, TXN_PAST_BYTES_MAX } from "../limits.js";
-import { checkOneKindAmong } from "../lock-kinds.js";
-import { checkRevision, readRange } from "../reads/range-read.js";
-import { reject } from "../results/rejection.js";
-import type { ErrorResult, Result, TxnResult } from "../results/result.js";
-import { resultBytes } from "../results/result-bytes.js";
-import type { SpaceGuard } from "../space/space-guard.js";
-import type { StepBudget } from "../step-budget.js";
-import type { Steps } from "../steps.js";
-import type { Writer } from "../writer.js";
-import { Comparer, holds } from "./compare.js";
-import { duplicateKey } from "./txn-check.js";
+import type { DeleteRange, Put, Txn, TxnOperation } from "../command.ts";
+import type { Mvcc } from "../keys/mvcc.ts";
+import { valueLength } from "../keys/stored-entry.ts";
+import { TXN_KEPT_BYTES_MAX, TXN_PAST_BYTES_MAX } from "../limits.ts";
+import { checkOneKindAmong } from "../lock-kinds.ts";
+import { checkRevision, readRange } from "../reads/range-read.ts";
+import { reject } from "../results/rejection.ts";
+import type { ErrorResult, Result, TxnResult } from "../results/result.ts";
+import { resultBytes } from "../results/result-bytes.ts";
+import type { SpaceGuard } from "../space/space-guard.ts";
+import type { StepBudget } from "../step-budget.ts";
+import type { Steps } from "../steps.ts";
+import type { Writer } from "../writer.ts";
+import { Comparer, holds } from "./compare.ts";
+import { duplicateKey } from "./txn-check.ts";
 
 /**
  * Applies a transaction incrementally but atomically. First, all comparisons, including nested ones, are

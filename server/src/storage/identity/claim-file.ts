@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { syncDirectory, writeDurably } from "../durable-file.js";
-import { UnusableDataDirectory } from "../errors.js";
+import { syncDirectory, writeDurably } from "../durable-file.ts";
+import { UnusableDataDirectory } from "../errors.ts";
 
 const FORMAT = 1;
 

@@ -1,9 +1,9 @@
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { UnusableDataDirectory } from "../errors.js";
-import { KeptFile } from "../kept-file.js";
-import { findOsError } from "../os-error.js";
-import { replaceAdvice } from "./member-advice.js";
+import { UnusableDataDirectory } from "../errors.ts";
+import { KeptFile } from "../kept-file.ts";
+import { findOsError } from "../os-error.ts";
+import { replaceAdvice } from "./member-advice.ts";
 
 /**
  * Version of the layout and content of the data directory. Since 3 the log is a folder of segments; an older

@@ -2,8 +2,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { UnusableDataDirectory } from "../errors.js";
-import { KnownPeers } from "./known-peers.js";
+import { UnusableDataDirectory } from "../errors.ts";
+import { KnownPeers } from "./known-peers.ts";
 
 let dir = "";
 let file = "";

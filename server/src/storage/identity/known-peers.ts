@@ -1,9 +1,9 @@
 import { existsSync } from "node:fs";
-import { UnusableDataDirectory } from "../errors.js";
-import { isMissingPath } from "../file-presence.js";
-import { KeptFile } from "../kept-file.js";
-import { findOsError } from "../os-error.js";
-import { replaceAdvice } from "./member-advice.js";
+import { UnusableDataDirectory } from "../errors.ts";
+import { isMissingPath } from "../file-presence.ts";
+import { KeptFile } from "../kept-file.ts";
+import { findOsError } from "../os-error.ts";
+import { replaceAdvice } from "./member-advice.ts";
 
 const FORMAT = 1;
 

@@ -1,5 +1,5 @@
-import { idText } from "../../raft/index.js";
-import { UnusableDataDirectory } from "../errors.js";
+import { idText } from "../../raft/index.ts";
+import { UnusableDataDirectory } from "../errors.ts";
 
 /** Formats a member as `quorate member list` does. */
 export function memberLabel({

@@ -1,6 +1,6 @@
-import type { LogEntry } from "../../raft/index.js";
-import { CorruptData } from "../errors.js";
-import { ENTRY_HEADER_BYTES } from "./log-record.js";
+import type { LogEntry } from "../../raft/index.ts";
+import { CorruptData } from "../errors.ts";
+import { ENTRY_HEADER_BYTES } from "./log-record.ts";
 
 /** Where an entry is stored. */
 export interface EntryPlace {

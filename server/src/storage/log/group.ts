@@ -1,5 +1,5 @@
 import { crc32 } from "node:zlib";
-import type { LogEntry } from "../../raft/index.js";
+import type { LogEntry } from "../../raft/index.ts";
 import {
   extentOf,
   type GroupHeader,
@@ -7,9 +7,9 @@ import {
   readHeader,
   SECTOR_BYTES,
   writeHeader,
-} from "./group-header.js";
-import { ENTRY_HEADER_BYTES, encodeMeta, type MetaRecord, writeEntry } from "./log-record.js";
-import { applyMask, isZeroSector, maskFor } from "./mask.js";
+} from "./group-header.ts";
+import { ENTRY_HEADER_BYTES, encodeMeta, type MetaRecord, writeEntry } from "./log-record.ts";
+import { applyMask, isZeroSector, maskFor } from "./mask.ts";
 
 /**
  * Initial size of the buffer in which groups are built, and the largest size that is retained between groups.

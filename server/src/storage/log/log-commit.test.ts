@@ -1,9 +1,9 @@
 import { fdatasync, fdatasyncSync, fsyncSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it, vi } from "vitest";
-import { entry, readFiles, SMALL_SEGMENT_BYTES, TemporaryFolder } from "./log.test-support.js";
-import type { LogStore } from "./log-store.js";
-import type { LogChange } from "./segment-writer.js";
+import { entry, readFiles, SMALL_SEGMENT_BYTES, TemporaryFolder } from "./log.test-support.ts";
+import type { LogStore } from "./log-store.ts";
+import type { LogChange } from "./segment-writer.ts";
 
 vi.mock("node:fs", { spy: true });
 

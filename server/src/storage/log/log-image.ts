@@ -1,7 +1,7 @@
-import type { HardState, LogPosition } from "../../raft/index.js";
-import { CorruptData } from "../errors.js";
-import { EntryIndex, type EntryPlace } from "./entry-index.js";
-import type { Checkpoint, LogRecord } from "./log-record.js";
+import type { HardState, LogPosition } from "../../raft/index.ts";
+import { CorruptData } from "../errors.ts";
+import { EntryIndex, type EntryPlace } from "./entry-index.ts";
+import type { Checkpoint, LogRecord } from "./log-record.ts";
 
 const nothing: LogPosition = { index: 0, term: 0 };
 

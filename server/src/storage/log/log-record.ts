@@ -1,6 +1,6 @@
 import { crc32 } from "node:zlib";
-import type { HardState, LogEntry, LogPosition } from "../../raft/index.js";
-import { CorruptData } from "../errors.js";
+import type { HardState, LogEntry, LogPosition } from "../../raft/index.ts";
+import { CorruptData } from "../errors.ts";
 
 /**
  * Everything in a log but its entries: each segment begins with a checkpoint, so that earlier segments can be

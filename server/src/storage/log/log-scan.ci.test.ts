@@ -1,8 +1,8 @@
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { describe, expect, it, vi } from "vitest";
-import { CorruptData } from "../errors.js";
-import { SECTOR_BYTES } from "./group-header.js";
+import { CorruptData } from "../errors.ts";
+import { SECTOR_BYTES } from "./group-header.ts";
 import {
   type Content,
   contentOf,
@@ -10,7 +10,7 @@ import {
   type Files,
   readFiles,
   TemporaryFolder,
-} from "./log.test-support.js";
+} from "./log.test-support.ts";
 
 // These tests try thousands of corruptions.
 vi.setConfig({ testTimeout: 120_000 });

@@ -1,9 +1,9 @@
-import { CorruptData } from "../errors.js";
-import { type Found, lookAt } from "./group.js";
-import { HEADER_BYTES, MARKED_BYTES, readHeader, SECTOR_BYTES } from "./group-header.js";
-import { LogImage } from "./log-image.js";
-import { type LogRecord, readRecords } from "./log-record.js";
-import { dirtyTo } from "./mask.js";
+import { CorruptData } from "../errors.ts";
+import { type Found, lookAt } from "./group.ts";
+import { HEADER_BYTES, MARKED_BYTES, readHeader, SECTOR_BYTES } from "./group-header.ts";
+import { LogImage } from "./log-image.ts";
+import { type LogRecord, readRecords } from "./log-record.ts";
+import { dirtyTo } from "./mask.ts";
 
 /** The files of a log, by number. */
 export interface Segments {

@@ -1,12 +1,12 @@
 import { closeSync, mkdirSync, openSync, readdirSync, readSync, rmSync, statSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { eventuallyPasses } from "../../../../test/eventually.js";
-import type { LogEntry } from "../../raft/index.js";
-import { CorruptData } from "../errors.js";
-import { GroupWriter } from "./group.js";
-import { contentOf, entry, readFiles, TemporaryFolder } from "./log.test-support.js";
-import type { LogStore } from "./log-store.js";
+import { eventuallyPasses } from "../../../../test/eventually.ts";
+import type { LogEntry } from "../../raft/index.ts";
+import { CorruptData } from "../errors.ts";
+import { GroupWriter } from "./group.ts";
+import { contentOf, entry, readFiles, TemporaryFolder } from "./log.test-support.ts";
+import type { LogStore } from "./log-store.ts";
 
 describe("the log on disk", () => {
   let folder: TemporaryFolder;

@@ -1,18 +1,18 @@
 import { mkdirSync } from "node:fs";
 import { dirname } from "node:path";
-import type { HardState, LogEntry, LogPosition, LogStorage } from "../../raft/index.js";
-import { storageBounds } from "../bounds.js";
-import type { DirectoryLock } from "../directory-lock.js";
-import { syncDirectory } from "../durable-file.js";
-import { CorruptData } from "../errors.js";
-import { isMissingPath } from "../file-presence.js";
-import { type DiskWork, runBlocking, runInBackground } from "./disk-work.js";
-import { hasPosition } from "./entry-index.js";
-import type { LogImage } from "./log-image.js";
-import { readEntry } from "./log-record.js";
-import { applyMask } from "./mask.js";
-import { SegmentFolder } from "./segment-file.js";
-import { type LogChange, type LogLoss, SegmentWriter } from "./segment-writer.js";
+import type { HardState, LogEntry, LogPosition, LogStorage } from "../../raft/index.ts";
+import { storageBounds } from "../bounds.ts";
+import type { DirectoryLock } from "../directory-lock.ts";
+import { syncDirectory } from "../durable-file.ts";
+import { CorruptData } from "../errors.ts";
+import { isMissingPath } from "../file-presence.ts";
+import { type DiskWork, runBlocking, runInBackground } from "./disk-work.ts";
+import { hasPosition } from "./entry-index.ts";
+import type { LogImage } from "./log-image.ts";
+import { readEntry } from "./log-record.ts";
+import { applyMask } from "./mask.ts";
+import { SegmentFolder } from "./segment-file.ts";
+import { type LogChange, type LogLoss, SegmentWriter } from "./segment-writer.ts";
 
 /** How a log is opened. */
 export interface LogStoreOptions {

@@ -2,10 +2,10 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { crc32 } from "node:zlib";
-import type { HardState, LogEntry, LogPosition } from "../../raft/index.js";
-import type { LogRecord } from "./log-record.js";
-import { type Scanned, type Segments, scanLog } from "./log-scan.js";
-import { LogStore } from "./log-store.js";
+import type { HardState, LogEntry, LogPosition } from "../../raft/index.ts";
+import type { LogRecord } from "./log-record.ts";
+import { type Scanned, type Segments, scanLog } from "./log-scan.ts";
+import { LogStore } from "./log-store.ts";
 
 /** Segment size in tests, large enough for a few groups. */
 export const SMALL_SEGMENT_BYTES = 3_072;

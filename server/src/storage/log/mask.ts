@@ -1,4 +1,4 @@
-import { SECTOR_BYTES } from "./group-header.js";
+import { SECTOR_BYTES } from "./group-header.ts";
 
 // A sector that is all zero means that a write did not reach it. So no written sector may be all zero, though
 // values of zeros are common. Where a group would have such a sector, all that follows its header is XORed

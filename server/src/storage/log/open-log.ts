@@ -1,7 +1,7 @@
-import type { DataDirectory } from "../data-directory.js";
-import { lockDirectory } from "../directory-lock.js";
-import { convertLog } from "../old-data/log-conversion.js";
-import { LogStore } from "./log-store.js";
+import type { DataDirectory } from "../data-directory.ts";
+import { lockDirectory } from "../directory-lock.ts";
+import { convertLog } from "../old-data/log-conversion.ts";
+import { LogStore } from "./log-store.ts";
 
 /**
  * Opens the log of a data directory, and locks the directory until the log is closed.

@@ -1,4 +1,4 @@
-import type { SegmentFile } from "./segment-file.js";
+import type { SegmentFile } from "./segment-file.ts";
 
 /**
  * The segments that a log uses. All of them stay open, so that a node whose files were deleted can still

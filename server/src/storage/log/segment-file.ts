@@ -14,14 +14,14 @@ import {
 } from "node:fs";
 import { type FileHandle, open } from "node:fs/promises";
 import { join } from "node:path";
-import { freeInBackground } from "../background-freeing.js";
-import { canSyncDirectories, syncDirectory } from "../durable-file.js";
-import { FilePresence } from "../file-presence.js";
-import type { DiskWork } from "./disk-work.js";
-import { lookAt } from "./group.js";
-import { SECTOR_BYTES } from "./group-header.js";
-import { type Checkpoint, readRecords } from "./log-record.js";
-import type { Segments } from "./log-scan.js";
+import { freeInBackground } from "../background-freeing.ts";
+import { canSyncDirectories, syncDirectory } from "../durable-file.ts";
+import { FilePresence } from "../file-presence.ts";
+import type { DiskWork } from "./disk-work.ts";
+import { lookAt } from "./group.ts";
+import { SECTOR_BYTES } from "./group-header.ts";
+import { type Checkpoint, readRecords } from "./log-record.ts";
+import type { Segments } from "./log-scan.ts";
 
 /**
  * The size of each write that zero-fills a segment. Linux may cache a write as one folio, and every later sync

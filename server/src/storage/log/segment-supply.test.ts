@@ -1,8 +1,8 @@
 import { expect, it, vi } from "vitest";
-import { type DiskWork, runBlocking, runInBackground } from "./disk-work.js";
-import { SMALL_SEGMENT_BYTES, TemporaryFolder } from "./log.test-support.js";
-import { SegmentFolder } from "./segment-file.js";
-import { SegmentSupply } from "./segment-supply.js";
+import { type DiskWork, runBlocking, runInBackground } from "./disk-work.ts";
+import { SMALL_SEGMENT_BYTES, TemporaryFolder } from "./log.test-support.ts";
+import { SegmentFolder } from "./segment-file.ts";
+import { SegmentSupply } from "./segment-supply.ts";
 
 function* take(supply: SegmentSupply, number: number): DiskWork {
   expect(yield* supply.take(number, 0, false)).toBe(SMALL_SEGMENT_BYTES);

@@ -1,9 +1,9 @@
 import { randomBytes } from "node:crypto";
-import { storageBounds } from "../bounds.js";
-import { statusOf } from "../file-presence.js";
-import { freeBytesOf } from "../free-space.js";
-import type { DiskWork } from "./disk-work.js";
-import type { Need, SegmentFolder } from "./segment-file.js";
+import { storageBounds } from "../bounds.ts";
+import { statusOf } from "../file-presence.ts";
+import { freeBytesOf } from "../free-space.ts";
+import type { DiskWork } from "./disk-work.ts";
+import type { Need, SegmentFolder } from "./segment-file.ts";
 
 /**
  * Preallocates the next segment in the background. Creating it on demand would block writes for tens of

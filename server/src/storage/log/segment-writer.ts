@@ -1,15 +1,15 @@
 import { randomBytes } from "node:crypto";
-import type { HardState, LogEntry, LogPosition } from "../../raft/index.js";
-import { syncDirectory } from "../durable-file.js";
-import { type DiskWork, runBlocking } from "./disk-work.js";
-import { GroupWriter } from "./group.js";
-import { SALT_BYTES, SECTOR_BYTES } from "./group-header.js";
-import { LogImage } from "./log-image.js";
-import { type Checkpoint, ENTRY_HEADER_BYTES, type MetaRecord } from "./log-record.js";
-import { type StoredGroup, scanLog } from "./log-scan.js";
-import { OpenSegments } from "./open-segments.js";
-import { SegmentFile, type SegmentFolder } from "./segment-file.js";
-import { SegmentSupply, unique } from "./segment-supply.js";
+import type { HardState, LogEntry, LogPosition } from "../../raft/index.ts";
+import { syncDirectory } from "../durable-file.ts";
+import { type DiskWork, runBlocking } from "./disk-work.ts";
+import { GroupWriter } from "./group.ts";
+import { SALT_BYTES, SECTOR_BYTES } from "./group-header.ts";
+import { LogImage } from "./log-image.ts";
+import { type Checkpoint, ENTRY_HEADER_BYTES, type MetaRecord } from "./log-record.ts";
+import { type StoredGroup, scanLog } from "./log-scan.ts";
+import { OpenSegments } from "./open-segments.ts";
+import { SegmentFile, type SegmentFolder } from "./segment-file.ts";
+import { SegmentSupply, unique } from "./segment-supply.ts";
 
 /** Space reserved at the end of each segment for the record that points to the next segment. */
 const END_BYTES = SECTOR_BYTES;

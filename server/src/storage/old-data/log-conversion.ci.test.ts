@@ -3,14 +3,14 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { crc32 } from "node:zlib";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import type { LogEntry } from "../../raft/index.js";
-import { checksumOf } from "../checksum.js";
-import { openDataDirectory } from "../data-directory.js";
-import { CorruptData, UnusableDataDirectory } from "../errors.js";
-import { entry } from "../log/log.test-support.js";
-import { openLog } from "../log/open-log.js";
-import { sqliteDriver } from "../sqlite-driver.js";
-import { SqliteLog } from "./sqlite-log.js";
+import type { LogEntry } from "../../raft/index.ts";
+import { checksumOf } from "../checksum.ts";
+import { openDataDirectory } from "../data-directory.ts";
+import { CorruptData, UnusableDataDirectory } from "../errors.ts";
+import { entry } from "../log/log.test-support.ts";
+import { openLog } from "../log/open-log.ts";
+import { sqliteDriver } from "../sqlite-driver.ts";
+import { SqliteLog } from "./sqlite-log.ts";
 
 const Database = sqliteDriver();
 

@@ -1,11 +1,11 @@
 import { existsSync, renameSync, rmSync } from "node:fs";
-import type { LogEntry } from "../../raft/index.js";
-import type { DataDirectory } from "../data-directory.js";
-import { syncDirectory } from "../durable-file.js";
-import { CorruptData } from "../errors.js";
-import { LogStore } from "../log/log-store.js";
-import { damageOf } from "../sqlite.js";
-import { SqliteLog } from "./sqlite-log.js";
+import type { LogEntry } from "../../raft/index.ts";
+import type { DataDirectory } from "../data-directory.ts";
+import { syncDirectory } from "../durable-file.ts";
+import { CorruptData } from "../errors.ts";
+import { LogStore } from "../log/log-store.ts";
+import { damageOf } from "../sqlite.ts";
+import { SqliteLog } from "./sqlite-log.ts";
 
 /** Bytes of entries written at once. */
 const BATCH_BYTES = 4_194_304;

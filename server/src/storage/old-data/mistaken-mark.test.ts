@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { encodeBatch } from "../../codec/command-codec.js";
-import type { SetMember } from "../../state-machine/index.js";
-import { isMarkMistaken } from "./mistaken-mark.js";
+import { encodeBatch } from "../../codec/command-codec.ts";
+import type { SetMember } from "../../state-machine/index.ts";
+import { isMarkMistaken } from "./mistaken-mark.ts";
 
 const own: SetMember = {
   kind: "member",

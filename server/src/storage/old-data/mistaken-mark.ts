@@ -1,7 +1,7 @@
-import { decodeBatch } from "../../codec/command-codec.js";
-import type { Command, StateMachine } from "../../state-machine/index.js";
-import type { Identity } from "../identity/identity-file.js";
-import type { LogStore } from "../log/log-store.js";
+import { decodeBatch } from "../../codec/command-codec.ts";
+import type { Command, StateMachine } from "../../state-machine/index.ts";
+import type { Identity } from "../identity/identity-file.ts";
+import type { LogStore } from "../log/log-store.ts";
 
 /** Bytes of entries to read at a time. */
 const READ_BYTES_MAX = 1_048_576;

@@ -1,10 +1,10 @@
 import { crc32 } from "node:zlib";
 import type { Database } from "better-sqlite3";
-import type { HardState, LogEntry, LogPosition } from "../../raft/index.js";
-import { checksumOf, extended } from "../checksum.js";
-import { CorruptData, UnusableDataDirectory } from "../errors.js";
-import { openDatabase } from "../sqlite.js";
-import { isSqliteBusy } from "../sqlite-driver.js";
+import type { HardState, LogEntry, LogPosition } from "../../raft/index.ts";
+import { checksumOf, extended } from "../checksum.ts";
+import { CorruptData, UnusableDataDirectory } from "../errors.ts";
+import { openDatabase } from "../sqlite.ts";
+import { isSqliteBusy } from "../sqlite-driver.ts";
 
 interface EntryRow {
   readonly idx: number;

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { del, put } from "../../state-machine/machine.test-support.js";
-import { connect } from "../sqlite.js";
+import { del, put } from "../../state-machine/machine.test-support.ts";
+import { connect } from "../sqlite.ts";
 import {
   contentIn,
   contentOf,
@@ -8,9 +8,9 @@ import {
   sql,
   temporaryDirectory,
   withLargeValues,
-} from "../state/state.test-support.js";
-import { BASE_STATE_FORMAT, openStateDatabase, STATE_FORMAT } from "../state/state-tables.js";
-import { OLD_DELETING_FLAG } from "./state-migration.js";
+} from "../state/state.test-support.ts";
+import { BASE_STATE_FORMAT, openStateDatabase, STATE_FORMAT } from "../state/state-tables.ts";
+import { OLD_DELETING_FLAG } from "./state-migration.ts";
 
 /** Returns the name, type and default of each column of each table. */
 function columnsOf(file) {

@@ -1,6 +1,6 @@
 import type { Database } from "better-sqlite3";
-import { CorruptData } from "../errors.js";
-import { hasTable } from "../sqlite.js";
+import { CorruptData } from "../errors.ts";
+import { hasTable } from "../sqlite.ts";
 
 /** Releases up to 0.7.0 add this to the stored format while compacted changes wait to be deleted. */
 export const OLD_DELETING_FLAG = 1_024;

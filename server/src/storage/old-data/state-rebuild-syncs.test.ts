@@ -1,8 +1,8 @@
 import { fstatSync, fsyncSync, renameSync, statSync } from "node:fs";
 import { expect, it, vi } from "vitest";
-import { connect } from "../sqlite.js";
-import { save, temporaryDirectory, withLargeValues } from "../state/state.test-support.js";
-import { rebuildIfOld } from "./state-rebuild.js";
+import { connect } from "../sqlite.ts";
+import { save, temporaryDirectory, withLargeValues } from "../state/state.test-support.ts";
+import { rebuildIfOld } from "./state-rebuild.ts";
 
 vi.mock("node:fs", { spy: true });
 

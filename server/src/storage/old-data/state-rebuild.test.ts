@@ -1,12 +1,12 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { beforeEach, expect, it, vi } from "vitest";
-import type { DataDirectory } from "../data-directory.js";
-import * as freeSpace from "../free-space.js";
-import { connect } from "../sqlite.js";
-import { contentIn, save, sql, temporaryDirectory, withLargeValues } from "../state/state.test-support.js";
-import * as stateCopy from "../state/state-copy.js";
-import { BASE_STATE_FORMAT } from "../state/state-tables.js";
-import { rebuildIfOld } from "./state-rebuild.js";
+import type { DataDirectory } from "../data-directory.ts";
+import * as freeSpace from "../free-space.ts";
+import { connect } from "../sqlite.ts";
+import { contentIn, save, sql, temporaryDirectory, withLargeValues } from "../state/state.test-support.ts";
+import * as stateCopy from "../state/state-copy.ts";
+import { BASE_STATE_FORMAT } from "../state/state-tables.ts";
+import { rebuildIfOld } from "./state-rebuild.ts";
 
 let directory: DataDirectory;
 let file: string;

@@ -1,10 +1,10 @@
 import { closeSync, existsSync, fsyncSync, openSync, renameSync } from "node:fs";
-import type { DataDirectory } from "../data-directory.js";
-import { removeIfPossible, syncDirectory } from "../durable-file.js";
-import { checkFreeSpace } from "../free-space.js";
-import { copyState } from "../state/state-copy.js";
-import { openStateDatabase } from "../state/state-tables.js";
-import { canShrink, sizeOf } from "../state/state-upkeep.js";
+import type { DataDirectory } from "../data-directory.ts";
+import { removeIfPossible, syncDirectory } from "../durable-file.ts";
+import { checkFreeSpace } from "../free-space.ts";
+import { copyState } from "../state/state-copy.ts";
+import { openStateDatabase } from "../state/state-tables.ts";
+import { canShrink, sizeOf } from "../state/state-upkeep.ts";
 
 /**
  * Rewrites a state file that an older version created, so that it can shrink. Its format stays the same, and

@@ -1,12 +1,12 @@
-import { keyFromBytes, valueFromBytes } from "../../codec/bytes.js";
-import { attributed, type Change } from "../../state-machine/keys/entry.js";
-import type { Key } from "../../state-machine/keys/key.js";
-import type { UserNames } from "../../state-machine/keys/user-names.js";
-import type { Value } from "../../state-machine/keys/value.js";
-import type { LeaseId } from "../../state-machine/leases/lease-id.js";
-import { checksumOf } from "../checksum.js";
-import { CorruptData } from "../errors.js";
-import { DELETE, deadlineIn, kindIn, timeIn, ttlIn, userIn } from "./packed-columns.js";
+import { keyFromBytes, valueFromBytes } from "../../codec/bytes.ts";
+import { attributed, type Change } from "../../state-machine/keys/entry.ts";
+import type { Key } from "../../state-machine/keys/key.ts";
+import type { UserNames } from "../../state-machine/keys/user-names.ts";
+import type { Value } from "../../state-machine/keys/value.ts";
+import type { LeaseId } from "../../state-machine/leases/lease-id.ts";
+import { checksumOf } from "../checksum.ts";
+import { CorruptData } from "../errors.ts";
+import { DELETE, deadlineIn, kindIn, timeIn, ttlIn, userIn } from "./packed-columns.ts";
 
 /** The bytes of a missing value or user. */
 export const noBytes = new Uint8Array(0);

@@ -1,8 +1,8 @@
 import type { Database } from "better-sqlite3";
-import type { Inventory, StateMeta } from "../../state-machine/state-image.js";
-import { checksumOf } from "../checksum.js";
-import { CorruptData } from "../errors.js";
-import { hasTable } from "../sqlite.js";
+import type { Inventory, StateMeta } from "../../state-machine/state-image.ts";
+import { checksumOf } from "../checksum.ts";
+import { CorruptData } from "../errors.ts";
+import { hasTable } from "../sqlite.ts";
 
 type Indexed = Inventory & Pick<StateMeta, "appliedIndex">;
 

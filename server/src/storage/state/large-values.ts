@@ -1,15 +1,15 @@
 import { crc32 } from "node:zlib";
 import type { Database, Statement } from "better-sqlite3";
-import { bounds } from "../../bounds.js";
-import { asBuffer, keyFromBytes } from "../../codec/bytes.js";
-import { Digest } from "../../state-machine/hash.js";
-import { digestEntry } from "../../state-machine/keys/entry-digest.js";
-import { staysInStorage } from "../../state-machine/keys/stored-entry.js";
-import { UserNames } from "../../state-machine/keys/user-names.js";
-import type { ValueSummary } from "../../state-machine/state-image.js";
-import { CorruptData } from "../errors.js";
-import { noBytes, type RowContent, toChange } from "./change-row.js";
-import { kindIn, LARGE_PUT, PUT } from "./packed-columns.js";
+import { bounds } from "../../bounds.ts";
+import { asBuffer, keyFromBytes } from "../../codec/bytes.ts";
+import { Digest } from "../../state-machine/hash.ts";
+import { digestEntry } from "../../state-machine/keys/entry-digest.ts";
+import { staysInStorage } from "../../state-machine/keys/stored-entry.ts";
+import { UserNames } from "../../state-machine/keys/user-names.ts";
+import type { ValueSummary } from "../../state-machine/state-image.ts";
+import { CorruptData } from "../errors.ts";
+import { noBytes, type RowContent, toChange } from "./change-row.ts";
+import { kindIn, LARGE_PUT, PUT } from "./packed-columns.ts";
 
 // A reference takes the place of a large value in the row of its change: four little-endian 32-bit numbers.
 const LENGTH_AT = 0;

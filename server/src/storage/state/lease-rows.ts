@@ -1,8 +1,8 @@
 import type { Database } from "better-sqlite3";
-import type { LeaseId } from "../../state-machine/leases/lease-id.js";
-import { checksumOf } from "../checksum.js";
-import { CorruptData } from "../errors.js";
-import { leaseIdIn } from "./state-tables.js";
+import type { LeaseId } from "../../state-machine/leases/lease-id.ts";
+import { checksumOf } from "../checksum.ts";
+import { CorruptData } from "../errors.ts";
+import { leaseIdIn } from "./state-tables.ts";
 
 export const LOWEST_LEASE_ID = -(2n ** 63n);
 

@@ -1,8 +1,8 @@
 import type { Database, Statement } from "better-sqlite3";
-import type { MetaExtension, StateMeta } from "../../state-machine/state-image.js";
-import { checksumOf } from "../checksum.js";
-import { CorruptData } from "../errors.js";
-import { formatOf, STATE_FORMAT } from "./state-tables.js";
+import type { MetaExtension, StateMeta } from "../../state-machine/state-image.ts";
+import { checksumOf } from "../checksum.ts";
+import { CorruptData } from "../errors.ts";
+import { formatOf, STATE_FORMAT } from "./state-tables.ts";
 
 type MetaRow = Omit<StateMeta, "extension"> & { readonly checksum: number };
 /** The history IDs are separated by spaces. */

@@ -1,7 +1,7 @@
-import { type Change, timeOfChange } from "../../state-machine/keys/entry.js";
-import type { LeaseId } from "../../state-machine/leases/lease-id.js";
-import type { RowContent } from "./change-row.js";
-import { DELETE, PUT, putColumn, userColumn } from "./packed-columns.js";
+import { type Change, timeOfChange } from "../../state-machine/keys/entry.ts";
+import type { LeaseId } from "../../state-machine/leases/lease-id.ts";
+import type { RowContent } from "./change-row.ts";
+import { DELETE, PUT, putColumn, userColumn } from "./packed-columns.ts";
 
 /** Changes in one buffer, which moves to another thread without a copy. */
 export interface PackedChanges {

@@ -1,14 +1,14 @@
 import { statSync } from "node:fs";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { del, put, TestMachine } from "../../state-machine/machine.test-support.js";
-import { storageBounds } from "../bounds.js";
-import { connect } from "../sqlite.js";
-import { encodeParts } from "./delta-parts.js";
-import { contentIn, contentOf, save, sql, temporaryDirectory } from "./state.test-support.js";
-import { copyState } from "./state-copy.js";
-import { openStateDatabase } from "./state-tables.js";
-import { StateVerification } from "./state-verification.js";
-import { StateWriter } from "./state-writer.js";
+import { del, put, TestMachine } from "../../state-machine/machine.test-support.ts";
+import { storageBounds } from "../bounds.ts";
+import { connect } from "../sqlite.ts";
+import { encodeParts } from "./delta-parts.ts";
+import { contentIn, contentOf, save, sql, temporaryDirectory } from "./state.test-support.ts";
+import { copyState } from "./state-copy.ts";
+import { openStateDatabase } from "./state-tables.ts";
+import { StateVerification } from "./state-verification.ts";
+import { StateWriter } from "./state-writer.ts";
 
 const KEYS = 600;
 /** The allowed size of the write-ahead log: a quarter of the state file. */

@@ -1,8 +1,8 @@
 import { crc32 } from "node:zlib";
 import type { Database } from "better-sqlite3";
-import { storageBounds } from "../bounds.js";
-import { CorruptData } from "../errors.js";
-import { hasTable } from "../sqlite.js";
+import { storageBounds } from "../bounds.ts";
+import { CorruptData } from "../errors.ts";
+import { hasTable } from "../sqlite.ts";
 
 /** A batch of sorted, delta-encoded sequence numbers, which take about two bytes each. */
 interface Row {

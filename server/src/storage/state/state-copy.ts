@@ -1,14 +1,14 @@
 import type { Database } from "better-sqlite3";
-import type { StateMeta } from "../../state-machine/state-image.js";
-import { createPrivately } from "../durable-file.js";
-import { CorruptData } from "../errors.js";
-import { NEW_FILE } from "../sqlite.js";
-import { openSqlite } from "../sqlite-driver.js";
-import { LargeValues } from "./large-values.js";
-import { MetaTable } from "./meta-table.js";
-import { PendingDeletions } from "./pending-deletions.js";
-import { formatOf, isReadableFormat } from "./state-tables.js";
-import { verifyState, withDamageDetection } from "./state-verification.js";
+import type { StateMeta } from "../../state-machine/state-image.ts";
+import { createPrivately } from "../durable-file.ts";
+import { CorruptData } from "../errors.ts";
+import { NEW_FILE } from "../sqlite.ts";
+import { openSqlite } from "../sqlite-driver.ts";
+import { LargeValues } from "./large-values.ts";
+import { MetaTable } from "./meta-table.ts";
+import { PendingDeletions } from "./pending-deletions.ts";
+import { formatOf, isReadableFormat } from "./state-tables.ts";
+import { verifyState, withDamageDetection } from "./state-verification.ts";
 
 /**
  * Copies a consistent snapshot of a state's rows into a new file, which has the same format and no free

@@ -2,9 +2,9 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { SetMember } from "../../state-machine/command.js";
-import type { Change } from "../../state-machine/keys/entry.js";
-import type { Value } from "../../state-machine/keys/value.js";
+import type { SetMember } from "../../state-machine/command.ts";
+import type { Change } from "../../state-machine/keys/entry.ts";
+import type { Value } from "../../state-machine/keys/value.ts";
 import {
   compare,
   del,
@@ -13,13 +13,13 @@ import {
   TestMachine,
   textOf,
   txn,
-} from "../../state-machine/machine.test-support.js";
-import type { Result } from "../../state-machine/results/result.js";
-import { StateMachine } from "../../state-machine/state-machine.js";
-import { UnusableDataDirectory } from "../errors.js";
-import { openDatabase } from "../sqlite.js";
-import { copyState } from "./state-copy.js";
-import { StateFile } from "./state-file.js";
+} from "../../state-machine/machine.test-support.ts";
+import type { Result } from "../../state-machine/results/result.ts";
+import { StateMachine } from "../../state-machine/state-machine.ts";
+import { UnusableDataDirectory } from "../errors.ts";
+import { openDatabase } from "../sqlite.ts";
+import { copyState } from "./state-copy.ts";
+import { StateFile } from "./state-file.ts";
 
 let directory: string;
 let file: string;

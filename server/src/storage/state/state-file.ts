@@ -1,10 +1,10 @@
-import type { StateDelta } from "../../state-machine/state-image.js";
-import { UnusableDataDirectory } from "../errors.js";
-import { encodeParts } from "./delta-parts.js";
-import { StateReader } from "./state-reader.js";
-import { openStateDatabase } from "./state-tables.js";
-import { verifyState } from "./state-verification.js";
-import { StateWriter } from "./state-writer.js";
+import type { StateDelta } from "../../state-machine/state-image.ts";
+import { UnusableDataDirectory } from "../errors.ts";
+import { encodeParts } from "./delta-parts.ts";
+import { StateReader } from "./state-reader.ts";
+import { openStateDatabase } from "./state-tables.ts";
+import { verifyState } from "./state-verification.ts";
+import { StateWriter } from "./state-writer.ts";
 
 /** A state file for offline tools: every call blocks. A running node uses `ThreadedState`. */
 export class StateFile extends StateReader {

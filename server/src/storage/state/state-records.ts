@@ -1,12 +1,12 @@
-import { codecOf, LeaseRecordSchema, MemberCommandSchema } from "@quorate/proto";
-import { asBuffer } from "../../codec/bytes.js";
-import { clientFromMessage, clientToMessage } from "../../codec/client-codec.js";
-import { memberFromMessage, memberToMessage } from "../../codec/member-codec.js";
-import { resultFromRecord, resultToRecord } from "../../codec/result-codec.js";
-import type { SetMember } from "../../state-machine/command.js";
-import type { LeaseId } from "../../state-machine/leases/lease-id.js";
-import type { LeaseImage } from "../../state-machine/state-image.js";
-import { CorruptData } from "../errors.js";
+import { codecOf, LeaseRecordSchema, MemberCommandSchema } from "#proto";
+import { asBuffer } from "../../codec/bytes.ts";
+import { clientFromMessage, clientToMessage } from "../../codec/client-codec.ts";
+import { memberFromMessage, memberToMessage } from "../../codec/member-codec.ts";
+import { resultFromRecord, resultToRecord } from "../../codec/result-codec.ts";
+import type { SetMember } from "../../state-machine/command.ts";
+import type { LeaseId } from "../../state-machine/leases/lease-id.ts";
+import type { LeaseImage } from "../../state-machine/state-image.ts";
+import { CorruptData } from "../errors.ts";
 
 const leases = codecOf(LeaseRecordSchema);
 const members = codecOf(MemberCommandSchema);

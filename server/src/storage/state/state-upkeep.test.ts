@@ -1,11 +1,11 @@
 import { statSync } from "node:fs";
 import { beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
-import { bounds } from "../../bounds.js";
-import { authKey, leaseIdOf } from "../../state-machine/index.js";
-import { del, put } from "../../state-machine/machine.test-support.js";
-import { storageBounds } from "../bounds.js";
-import { CorruptData } from "../errors.js";
-import { rowChecksum } from "./change-row.js";
+import { bounds } from "../../bounds.ts";
+import { authKey, leaseIdOf } from "../../state-machine/index.ts";
+import { del, put } from "../../state-machine/machine.test-support.ts";
+import { storageBounds } from "../bounds.ts";
+import { CorruptData } from "../errors.ts";
+import { rowChecksum } from "./change-row.ts";
 import {
   contentIn,
   contentOf,
@@ -14,10 +14,10 @@ import {
   sql,
   temporaryDirectory,
   withLargeValues,
-} from "./state.test-support.js";
-import { openStateDatabase } from "./state-tables.js";
-import { StateUpkeep } from "./state-upkeep.js";
-import { StateWriter } from "./state-writer.js";
+} from "./state.test-support.ts";
+import { openStateDatabase } from "./state-tables.ts";
+import { StateUpkeep } from "./state-upkeep.ts";
+import { StateWriter } from "./state-writer.ts";
 
 let file: string;
 

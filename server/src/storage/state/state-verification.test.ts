@@ -1,12 +1,12 @@
 import { expect, it, onTestFinished } from "vitest";
-import { leaseIdOf } from "../../state-machine/index.js";
-import { CorruptData } from "../errors.js";
-import { save, sql, temporaryDirectory, withLargeValues } from "./state.test-support.js";
-import { copyState } from "./state-copy.js";
-import { openStateDatabase } from "./state-tables.js";
-import { StateUpkeep } from "./state-upkeep.js";
-import { verifyState } from "./state-verification.js";
-import { StateWriter } from "./state-writer.js";
+import { leaseIdOf } from "../../state-machine/index.ts";
+import { CorruptData } from "../errors.ts";
+import { save, sql, temporaryDirectory, withLargeValues } from "./state.test-support.ts";
+import { copyState } from "./state-copy.ts";
+import { openStateDatabase } from "./state-tables.ts";
+import { StateUpkeep } from "./state-upkeep.ts";
+import { verifyState } from "./state-verification.ts";
+import { StateWriter } from "./state-writer.ts";
 
 /** Creates a state with a row in every table, and three functions that verify it in different ways. */
 function filled() {

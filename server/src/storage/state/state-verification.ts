@@ -1,18 +1,18 @@
 import type { Database } from "better-sqlite3";
-import { hashOfSettings } from "../../state-machine/settings-hash.js";
-import { storageBounds } from "../bounds.js";
-import { CorruptData, NotEnoughSpace, UnusableDataDirectory } from "../errors.js";
-import { findOsError } from "../os-error.js";
-import { damageOf } from "../sqlite.js";
-import type { RowContent } from "./change-row.js";
-import { ChangeTable } from "./change-table.js";
-import { readInventory } from "./inventory-table.js";
-import { hasLargeValue } from "./large-values.js";
-import { LOWEST_LEASE_ID, readLeaseRows } from "./lease-rows.js";
-import { MetaTable } from "./meta-table.js";
-import { kindIn, LARGE_PUT } from "./packed-columns.js";
-import { PendingDeletions } from "./pending-deletions.js";
-import { readSettings } from "./settings-tables.js";
+import { hashOfSettings } from "../../state-machine/settings-hash.ts";
+import { storageBounds } from "../bounds.ts";
+import { CorruptData, NotEnoughSpace, UnusableDataDirectory } from "../errors.ts";
+import { findOsError } from "../os-error.ts";
+import { damageOf } from "../sqlite.ts";
+import type { RowContent } from "./change-row.ts";
+import { ChangeTable } from "./change-table.ts";
+import { readInventory } from "./inventory-table.ts";
+import { hasLargeValue } from "./large-values.ts";
+import { LOWEST_LEASE_ID, readLeaseRows } from "./lease-rows.ts";
+import { MetaTable } from "./meta-table.ts";
+import { kindIn, LARGE_PUT } from "./packed-columns.ts";
+import { PendingDeletions } from "./pending-deletions.ts";
+import { readSettings } from "./settings-tables.ts";
 
 /** The fixed cost of verifying a row, expressed in value bytes, and the size of a row's numeric columns. */
 const ROW_COST_BYTES = 1_024;

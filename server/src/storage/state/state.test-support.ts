@@ -2,11 +2,11 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { onTestFinished } from "vitest";
-import { put, range, TestMachine } from "../../state-machine/machine.test-support.js";
-import { StateMachine } from "../../state-machine/state-machine.js";
-import { type DataDirectory, openDataDirectory } from "../data-directory.js";
-import { connect } from "../sqlite.js";
-import { StateFile } from "./state-file.js";
+import { put, range, TestMachine } from "../../state-machine/machine.test-support.ts";
+import { StateMachine } from "../../state-machine/state-machine.ts";
+import { type DataDirectory, openDataDirectory } from "../data-directory.ts";
+import { connect } from "../sqlite.ts";
+import { StateFile } from "./state-file.ts";
 
 /** Creates a data directory that is removed after the test. */
 export function temporaryDirectory(): DataDirectory {

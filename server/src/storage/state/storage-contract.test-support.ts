@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { type Change, finish, StateMachine, type StateStorage } from "../../state-machine/index.js";
-import { del, put, range, TestMachine, textOf, txn } from "../../state-machine/machine.test-support.js";
-import type { DataDirectory } from "../data-directory.js";
-import { contentOf, largeValue } from "./state.test-support.js";
+import { type Change, finish, StateMachine, type StateStorage } from "../../state-machine/index.ts";
+import { del, put, range, TestMachine, textOf, txn } from "../../state-machine/machine.test-support.ts";
+import type { DataDirectory } from "../data-directory.ts";
+import { contentOf, largeValue } from "./state.test-support.ts";
 
 /** An implementation of `StateStorage`. */
 export interface StorageUnderTest {

@@ -1,6 +1,6 @@
-import { installedVersion } from "../../version.js";
-import { CopyUnavailable } from "../errors.js";
-import { isMissingPath } from "../file-presence.js";
+import { installedVersion } from "../../version.ts";
+import { CopyUnavailable } from "../errors.ts";
+import { isMissingPath } from "../file-presence.ts";
 
 /**
  * Checks that the installed program is the one that this process runs, which is `running`; versions up to

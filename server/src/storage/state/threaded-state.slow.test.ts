@@ -1,12 +1,12 @@
 import { execFileSync } from "node:child_process";
 import { existsSync, renameSync, rmSync, statSync, truncateSync } from "node:fs";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { del, put, type TestMachine } from "../../state-machine/machine.test-support.js";
-import { finish } from "../../state-machine/steps.js";
-import { CorruptData, NotEnoughSpace } from "../errors.js";
-import * as freeSpace from "../free-space.js";
-import { connect } from "../sqlite.js";
-import { sqliteDriver } from "../sqlite-driver.js";
+import { del, put, type TestMachine } from "../../state-machine/machine.test-support.ts";
+import { finish } from "../../state-machine/steps.ts";
+import { CorruptData, NotEnoughSpace } from "../errors.ts";
+import * as freeSpace from "../free-space.ts";
+import { connect } from "../sqlite.ts";
+import { sqliteDriver } from "../sqlite-driver.ts";
 import {
   contentIn,
   contentOf,
@@ -14,9 +14,9 @@ import {
   sql,
   temporaryDirectory,
   withLargeValues,
-} from "./state.test-support.js";
-import { BASE_STATE_FORMAT, connectWriter } from "./state-tables.js";
-import { ThreadedState } from "./threaded-state.js";
+} from "./state.test-support.ts";
+import { BASE_STATE_FORMAT, connectWriter } from "./state-tables.ts";
+import { ThreadedState } from "./threaded-state.ts";
 
 const Database = sqliteDriver();
 

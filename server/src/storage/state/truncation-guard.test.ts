@@ -1,10 +1,10 @@
 import { statSync } from "node:fs";
 import { expect, it, onTestFinished } from "vitest";
-import { connect } from "../sqlite.js";
-import { temporaryDirectory } from "./state.test-support.js";
-import { openStateDatabase } from "./state-tables.js";
-import { StateWriter } from "./state-writer.js";
-import { TruncationGuard } from "./truncation-guard.js";
+import { connect } from "../sqlite.ts";
+import { temporaryDirectory } from "./state.test-support.ts";
+import { openStateDatabase } from "./state-tables.ts";
+import { StateWriter } from "./state-writer.ts";
+import { TruncationGuard } from "./truncation-guard.ts";
 
 it.each(["the node", "another program"])("a file that %s shrinks in a checkpoint is not truncated", (who) => {
   const { stateFile } = temporaryDirectory();

@@ -1,9 +1,9 @@
 import { closeSync, fstatSync, openSync, readSync } from "node:fs";
 import type { Database } from "better-sqlite3";
-import { CorruptData } from "../errors.js";
-import { FilePresence, statusOf } from "../file-presence.js";
-import { damageOf } from "../sqlite.js";
-import { sizeOf } from "./state-upkeep.js";
+import { CorruptData } from "../errors.ts";
+import { FilePresence, statusOf } from "../file-presence.ts";
+import { damageOf } from "../sqlite.ts";
+import { sizeOf } from "./state-upkeep.ts";
 
 /** The code of the error for a truncated state file. */
 export const STATE_TRUNCATED = "STATE_TRUNCATED";

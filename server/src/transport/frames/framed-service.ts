@@ -1,12 +1,12 @@
 import type { Socket } from "node:net";
 import type { TLSSocket } from "node:tls";
 import { Metadata } from "@grpc/grpc-js";
-import { codecOf, ExchangeRequestSchema } from "@quorate/proto";
 import type { Logger } from "pino";
-import { bounds } from "../../bounds.js";
-import { transportBounds } from "../bounds.js";
-import type { Exchange, IncomingExchange } from "../incoming-exchange.js";
-import { ACK, FrameReader, PREFACE } from "./frames.js";
+import { codecOf, ExchangeRequestSchema } from "#proto";
+import { bounds } from "../../bounds.ts";
+import { transportBounds } from "../bounds.ts";
+import type { Exchange, IncomingExchange } from "../incoming-exchange.ts";
+import { ACK, FrameReader, PREFACE } from "./frames.ts";
 
 const codec = codecOf(ExchangeRequestSchema);
 const ACK_BUFFER = Buffer.of(ACK);

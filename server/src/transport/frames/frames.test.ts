@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { expect, it } from "vitest";
-import { FrameReader, frameOf } from "./frames.js";
+import { FrameReader, frameOf } from "./frames.ts";
 
 it("parses the same frames however the input is split into chunks", async () => {
   const payloads = fc.array(fc.uint8Array({ maxLength: 40 }));

@@ -1,9 +1,9 @@
 // Usage: node fill.mjs STORE FOLDER... Appends the entries that create a store to the logs of stopped nodes.
 // All logs must end with the same entry.
-import { encodeBatch } from "../../../../server/src/codec/command-codec.js";
-import type { LogEntry } from "../../../../server/src/raft/index.js";
-import type { CommandBody, Put } from "../../../../server/src/state-machine/index.js";
-import { LogStore } from "../../../../server/src/storage/log/log-store.js";
+import { encodeBatch } from "../../../../server/src/codec/command-codec.ts";
+import type { LogEntry } from "../../../../server/src/raft/index.ts";
+import type { CommandBody, Put } from "../../../../server/src/state-machine/index.ts";
+import { LogStore } from "../../../../server/src/storage/log/log-store.ts";
 
 const ENTRY_COMMANDS = 500;
 const ENTRY_BYTES = 1_000_000;

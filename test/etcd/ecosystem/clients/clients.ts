@@ -2,10 +2,10 @@ import { execFile, spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
-import type { Checks } from "../checks.js";
-import { isInstalled, type Needed } from "../programs.js";
-import type { Store } from "../store.js";
-import { tryNodeClient } from "./by-node.js";
+import type { Checks } from "../checks.ts";
+import { isInstalled, type Needed } from "../programs.ts";
+import type { Store } from "../store.ts";
+import { tryNodeClient } from "./by-node.ts";
 
 const run = promisify(execFile);
 

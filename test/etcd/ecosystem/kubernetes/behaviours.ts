@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
-import { eventually } from "../../../eventually.js";
-import { type Checks, must } from "../checks.js";
-import { type Api, ApiError, type KubernetesObject, type List } from "./api.js";
-import { configMap, configMaps, deployment, readyNode } from "./objects.js";
+import { eventually } from "../../../eventually.ts";
+import { type Checks, must } from "../checks.ts";
+import { type Api, ApiError, type KubernetesObject, type List } from "./api.ts";
+import { configMap, configMaps, deployment, readyNode } from "./objects.ts";
 
 const OBJECTS = 300;
 const PODS = 20;

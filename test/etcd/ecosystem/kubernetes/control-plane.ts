@@ -3,12 +3,12 @@ import { mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { eventually } from "../../../eventually.js";
-import { freePorts } from "../../../free-ports.js";
-import { condaForge, type Needed } from "../programs.js";
-import { Running } from "../running.js";
-import type { Store } from "../store.js";
-import { Api } from "./api.js";
+import { eventually } from "../../../eventually.ts";
+import { freePorts } from "../../../free-ports.ts";
+import { condaForge, type Needed } from "../programs.ts";
+import { Running } from "../running.ts";
+import type { Store } from "../store.ts";
+import { Api } from "./api.ts";
 
 const from = condaForge("kubernetes-server");
 export const needed: readonly Needed[] = [

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { eventually } from "../../../eventually.js";
-import { must } from "../checks.js";
-import { type Api, ApiError, type List } from "./api.js";
-import { configMap, configMaps } from "./objects.js";
+import { eventually } from "../../../eventually.ts";
+import { must } from "../checks.ts";
+import { type Api, ApiError, type List } from "./api.ts";
+import { configMap, configMaps } from "./objects.ts";
 
 const NAMESPACE = "default";
 /** The pause between object creations, in milliseconds. */

@@ -1,9 +1,9 @@
-import { type Checks, must } from "../checks.js";
-import { LeaderKills } from "../leader-kills.js";
-import type { Store } from "../store.js";
-import { checkBehaviours } from "./behaviours.js";
-import { ControlPlane } from "./control-plane.js";
-import { Journal } from "./journal.js";
+import { type Checks, must } from "../checks.ts";
+import { LeaderKills } from "../leader-kills.ts";
+import type { Store } from "../store.ts";
+import { checkBehaviours } from "./behaviours.ts";
+import { ControlPlane } from "./control-plane.ts";
+import { Journal } from "./journal.ts";
 
 /**
  * Checks that a Kubernetes control plane works on the store, even while the store's leader is killed every 30

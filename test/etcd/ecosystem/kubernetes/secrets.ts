@@ -1,8 +1,8 @@
 import { randomBytes } from "node:crypto";
-import { forEach } from "../../../bench/load/loop.js";
-import { type Checks, must } from "../checks.js";
-import type { Store } from "../store.js";
-import { ControlPlane } from "./control-plane.js";
+import { forEach } from "../../../bench/load/loop.ts";
+import { type Checks, must } from "../checks.ts";
+import type { Store } from "../store.ts";
+import { ControlPlane } from "./control-plane.ts";
 
 /** The size of Helm's release records. */
 const SECRET_BYTES = 100_000;

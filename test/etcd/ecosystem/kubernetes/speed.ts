@@ -1,11 +1,11 @@
-import { inDigits, latenciesOf, median } from "../../../bench/statistics.js";
-import { processorSeconds } from "../../../bench/systems/usage.js";
-import { table } from "../../../bench/table.js";
-import { eventually } from "../../../eventually.js";
-import { Store, type StoreName } from "../store.js";
-import type { Api, List } from "./api.js";
-import { ControlPlane } from "./control-plane.js";
-import { configMap, configMaps } from "./objects.js";
+import { inDigits, latenciesOf, median } from "../../../bench/statistics.ts";
+import { processorSeconds } from "../../../bench/systems/usage.ts";
+import { table } from "../../../bench/table.ts";
+import { eventually } from "../../../eventually.ts";
+import { Store, type StoreName } from "../store.ts";
+import type { Api, List } from "./api.ts";
+import { ControlPlane } from "./control-plane.ts";
+import { configMap, configMaps } from "./objects.ts";
 
 const OBJECTS = 5_000;
 const CLIENTS = 20;

@@ -1,8 +1,8 @@
 import { once } from "node:events";
-import { spawnFollower } from "../../../bench/systems/follower.js";
-import { type Checks, must } from "../checks.js";
-import { checkBehaviours } from "../kubernetes/behaviours.js";
-import type { ControlPlane } from "../kubernetes/control-plane.js";
+import { spawnFollower } from "../../../bench/systems/follower.ts";
+import { type Checks, must } from "../checks.ts";
+import { checkBehaviours } from "../kubernetes/behaviours.ts";
+import type { ControlPlane } from "../kubernetes/control-plane.ts";
 
 /** Checks that a control plane works. `namespace` must be an unused namespace name. */
 export type ClusterCheck = (plane: ControlPlane, namespace: string) => Promise<void>;

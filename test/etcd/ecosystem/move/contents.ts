@@ -1,8 +1,8 @@
 import { randomBytes } from "node:crypto";
-import { EtcdClient } from "../../etcd-client.js";
-import { must } from "../checks.js";
-import type { Api } from "../kubernetes/api.js";
-import { configMap, configMaps } from "../kubernetes/objects.js";
+import { EtcdClient } from "../../etcd-client.ts";
+import { must } from "../checks.ts";
+import type { Api } from "../kubernetes/api.ts";
+import { configMap, configMaps } from "../kubernetes/objects.ts";
 
 const NAMESPACE = "moved";
 const secrets = `/api/v1/namespaces/${NAMESPACE}/secrets`;

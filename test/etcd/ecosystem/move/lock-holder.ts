@@ -2,10 +2,10 @@ import { type ChildProcess, execFile } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { spawnFollower } from "../../../bench/systems/follower.js";
-import { eventually } from "../../../eventually.js";
-import { must } from "../checks.js";
-import { goEnvironment, source } from "../clients/clients.js";
+import { spawnFollower } from "../../../bench/systems/follower.ts";
+import { eventually } from "../../../eventually.ts";
+import { must } from "../checks.ts";
+import { goEnvironment, source } from "../clients/clients.ts";
 
 /** A Go program that holds a lock with etcd's own client, and keeps running through the cut-over. */
 export class LockHolder implements Disposable {

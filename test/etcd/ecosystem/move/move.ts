@@ -1,17 +1,17 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { CliProcess, cliProcess } from "../../../cli/cli-run.js";
-import { eventually } from "../../../eventually.js";
-import { type Checks, must } from "../checks.js";
-import { needed as neededByClients } from "../clients/clients.js";
-import { ControlPlane, needed as neededByKubernetes } from "../kubernetes/control-plane.js";
-import { condaForge, type Needed } from "../programs.js";
-import { Store } from "../store.js";
-import { type ClusterCheck, clusterCheck } from "./cluster-check.js";
-import { fill, keepWriting, keys, mustKeep, objects } from "./contents.js";
-import { LockHolder } from "./lock-holder.js";
-import { returnToEtcd } from "./way-back.js";
+import { CliProcess, cliProcess } from "../../../cli/cli-run.ts";
+import { eventually } from "../../../eventually.ts";
+import { type Checks, must } from "../checks.ts";
+import { needed as neededByClients } from "../clients/clients.ts";
+import { ControlPlane, needed as neededByKubernetes } from "../kubernetes/control-plane.ts";
+import { condaForge, type Needed } from "../programs.ts";
+import { Store } from "../store.ts";
+import { type ClusterCheck, clusterCheck } from "./cluster-check.ts";
+import { fill, keepWriting, keys, mustKeep, objects } from "./contents.ts";
+import { LockHolder } from "./lock-holder.ts";
+import { returnToEtcd } from "./way-back.ts";
 
 export const needed: readonly Needed[] = [
   ...neededByKubernetes,

@@ -1,12 +1,12 @@
 import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { eventually } from "../../../eventually.js";
-import { freePorts } from "../../../free-ports.js";
-import { EtcdProcess } from "../../etcd-process.js";
-import { must } from "../checks.js";
-import { Running } from "../running.js";
-import { keys } from "./contents.js";
+import { eventually } from "../../../eventually.ts";
+import { freePorts } from "../../../free-ports.ts";
+import { EtcdProcess } from "../../etcd-process.ts";
+import { must } from "../checks.ts";
+import { Running } from "../running.ts";
+import { keys } from "./contents.ts";
 
 const run = promisify(execFile);
 

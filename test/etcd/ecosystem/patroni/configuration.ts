@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { postgresPrograms } from "../../../gate/postgres-programs.js";
+import { postgresPrograms } from "../../../gate/postgres-programs.ts";
 
 /** The cluster name, which Patroni uses in its key prefix. */
 export const CLUSTER = "trial";

@@ -3,10 +3,10 @@ import { chmodSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { eventually } from "../../../eventually.js";
-import { freePorts } from "../../../free-ports.js";
-import { CLUSTER, environment } from "./configuration.js";
-import { Member, type Seen } from "./member.js";
+import { eventually } from "../../../eventually.ts";
+import { freePorts } from "../../../free-ports.ts";
+import { CLUSTER, environment } from "./configuration.ts";
+import { Member, type Seen } from "./member.ts";
 
 const run = promisify(execFile);
 /** Timeout for members to copy a database or learn of a change on a busy machine. */

@@ -1,8 +1,8 @@
 import { chownSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { eventually } from "../../../eventually.js";
-import { Running } from "../running.js";
-import { configurationOf, type MemberPorts } from "./configuration.js";
+import { eventually } from "../../../eventually.ts";
+import { Running } from "../running.ts";
+import { configurationOf, type MemberPorts } from "./configuration.ts";
 
 /** PostgreSQL refuses to run as root. */
 export const nobody = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : {};

@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { median } from "../../../bench/statistics.js";
-import { type Checks, must } from "../checks.js";
-import type { Needed } from "../programs.js";
-import type { Store } from "../store.js";
-import { TTL_SECONDS } from "./configuration.js";
-import { Ensemble } from "./ensemble.js";
-import { Writers } from "./writers.js";
+import { median } from "../../../bench/statistics.ts";
+import { type Checks, must } from "../checks.ts";
+import type { Needed } from "../programs.ts";
+import type { Store } from "../store.ts";
+import { TTL_SECONDS } from "./configuration.ts";
+import { Ensemble } from "./ensemble.ts";
+import { Writers } from "./writers.ts";
 
 /** Time by which a primary that cannot renew its lease has lost it and been replaced. */
 const FAILOVER_MS = (TTL_SECONDS + 10) * 1_000;

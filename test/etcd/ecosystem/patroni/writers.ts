@@ -1,9 +1,9 @@
 import { spawn } from "node:child_process";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
-import { eventually } from "../../../eventually.js";
-import { environment } from "./configuration.js";
-import type { Member } from "./member.js";
+import { eventually } from "../../../eventually.ts";
+import { environment } from "./configuration.ts";
+import type { Member } from "./member.ts";
 
 /** Milliseconds between a write's response and the next write to the same member. */
 const PAUSE_MS = 20;

@@ -1,10 +1,10 @@
 import type { Metadata } from "@grpc/grpc-js";
-import { FrameReader } from "../../../../server/src/transport/frames/frames.js";
-import { InvariantViolated } from "../../invariants/violation.js";
-import { after } from "../../method-observer.js";
-import { currentNetwork } from "../ambient.js";
-import { SimulatedSocket } from "../socket.js";
-import { EXCHANGE, FrameStream, metadataIn } from "./frame-stream.js";
+import { FrameReader } from "../../../../server/src/transport/frames/frames.ts";
+import { InvariantViolated } from "../../invariants/violation.ts";
+import { after } from "../../method-observer.ts";
+import { currentNetwork } from "../ambient.ts";
+import { SimulatedSocket } from "../socket.ts";
+import { EXCHANGE, FrameStream, metadataIn } from "./frame-stream.ts";
 
 /** The payloads that the server has read from the current chunk. */
 let read: Buffer[] = [];

@@ -1,11 +1,11 @@
 import { isMessage } from "@bufbuild/protobuf";
 import type { Metadata } from "@grpc/grpc-js";
-import { codecOf, ExchangeRequestSchema } from "@quorate/proto";
-import { InvariantViolated } from "../../invariants/violation.js";
-import { currentNetwork } from "../ambient.js";
-import { describe, isEncoded, isLossy, largeEntriesIn } from "../grpc/frames.js";
-import { type Passage, SimulatedSocket } from "../socket.js";
-import { EXCHANGE, FrameStream, LENGTH_BYTES, metadataIn } from "./frame-stream.js";
+import { codecOf, ExchangeRequestSchema } from "#proto";
+import { InvariantViolated } from "../../invariants/violation.ts";
+import { currentNetwork } from "../ambient.ts";
+import { describe, isEncoded, isLossy, largeEntriesIn } from "../grpc/frames.ts";
+import { type Passage, SimulatedSocket } from "../socket.ts";
+import { EXCHANGE, FrameStream, LENGTH_BYTES, metadataIn } from "./frame-stream.ts";
 
 const codec = codecOf(ExchangeRequestSchema);
 

@@ -1,9 +1,9 @@
 import { EventEmitter } from "node:events";
 import { status as grpcStatus, Metadata } from "@grpc/grpc-js";
-import type { Process } from "../../world/process.js";
-import { type Cancellable, currentWorld } from "../../world/world.js";
-import { currentNetwork } from "../ambient.js";
-import type { Connection } from "../connection.js";
+import type { Process } from "../../world/process.ts";
+import { type Cancellable, currentWorld } from "../../world/world.ts";
+import { currentNetwork } from "../ambient.ts";
+import type { Connection } from "../connection.ts";
 import {
   describe,
   HELD_MESSAGES_MAX,
@@ -13,8 +13,8 @@ import {
   type RemoteClientCall,
   type RemoteServerCall,
   type Status,
-} from "./frames.js";
-import { acceptCall } from "./server.js";
+} from "./frames.ts";
+import { acceptCall } from "./server.ts";
 
 export type Serialize = (message: never) => Buffer;
 export type Deserialize = (bytes: Buffer) => unknown;

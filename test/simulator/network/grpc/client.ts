@@ -1,12 +1,12 @@
 import { connectivityState, status as grpcStatus, Metadata } from "@grpc/grpc-js";
-import type { Handle } from "../../world/footprint.js";
-import type { Process } from "../../world/process.js";
-import { type Cancellable, currentProcess, currentWorld } from "../../world/world.js";
-import { currentNetwork } from "../ambient.js";
-import { ClientSocket, type ObservedCredentials } from "../client-socket.js";
-import type { Connection } from "../connection.js";
-import type { Dialled } from "../network.js";
-import { ClientCall, type Deserialize, type Serialize } from "./client-call.js";
+import type { Handle } from "../../world/footprint.ts";
+import type { Process } from "../../world/process.ts";
+import { type Cancellable, currentProcess, currentWorld } from "../../world/world.ts";
+import { currentNetwork } from "../ambient.ts";
+import { ClientSocket, type ObservedCredentials } from "../client-socket.ts";
+import type { Connection } from "../connection.ts";
+import type { Dialled } from "../network.ts";
+import { ClientCall, type Deserialize, type Serialize } from "./client-call.ts";
 
 type Options = { readonly deadline?: number | Date };
 

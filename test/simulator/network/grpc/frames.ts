@@ -1,5 +1,5 @@
 import type { Metadata } from "@grpc/grpc-js";
-import type { ExchangeRequest } from "@quorate/proto";
+import type { ExchangeRequest } from "#proto";
 
 /** The final status of a call. */
 export interface Status {

@@ -2,9 +2,9 @@
 import type { Metadata } from "@grpc/grpc-js";
 
 export { connectivityState, Metadata, status } from "@grpc/grpc-js";
-export { Client } from "./client.js";
-export { Server } from "./server.js";
-export { ServerInterceptingCall } from "./server-interceptors.js";
+export { Client } from "./client.ts";
+export { Server } from "./server.ts";
+export { ServerInterceptingCall } from "./server-interceptors.ts";
 
 /** The product checks that credentials have this method. The simulated client never calls it. */
 export const credentials = { createInsecure: (): object => ({ _createSecureConnector: () => undefined }) };

@@ -1,15 +1,15 @@
 import { EventEmitter } from "node:events";
 import { status as grpcStatus, Metadata } from "@grpc/grpc-js";
-import { EncodedMessage } from "../../../../server/src/api/grpc/encoded-message.js";
-import { bounds } from "../../../../server/src/bounds.js";
-import { transportBounds } from "../../../../server/src/transport/bounds.js";
-import { spend } from "../../world/cpu.js";
-import type { Process } from "../../world/process.js";
-import { type Cancellable, currentProcess, currentWorld } from "../../world/world.js";
-import { currentNetwork } from "../ambient.js";
-import type { Connection } from "../connection.js";
-import { EXCHANGE } from "../frames/frame-stream.js";
-import type { Acceptor } from "../network.js";
+import { EncodedMessage } from "../../../../server/src/api/grpc/encoded-message.ts";
+import { bounds } from "../../../../server/src/bounds.ts";
+import { transportBounds } from "../../../../server/src/transport/bounds.ts";
+import { spend } from "../../world/cpu.ts";
+import type { Process } from "../../world/process.ts";
+import { type Cancellable, currentProcess, currentWorld } from "../../world/world.ts";
+import { currentNetwork } from "../ambient.ts";
+import type { Connection } from "../connection.ts";
+import { EXCHANGE } from "../frames/frame-stream.ts";
+import type { Acceptor } from "../network.ts";
 import {
   describe,
   isEncoded,
@@ -17,8 +17,8 @@ import {
   type RemoteClientCall,
   type RemoteServerCall,
   type Status,
-} from "./frames.js";
-import { intercept, type ServerInterceptor } from "./server-interceptors.js";
+} from "./frames.ts";
+import { intercept, type ServerInterceptor } from "./server-interceptors.ts";
 
 interface Method {
   readonly path: string;

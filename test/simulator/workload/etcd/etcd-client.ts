@@ -10,12 +10,12 @@ import {
   toBinary,
 } from "@bufbuild/protobuf";
 import { Client, credentials, Metadata, type ServiceError } from "@grpc/grpc-js";
-import { etcdCodecOf, type KeyValue, type ResponseHeader } from "@quorate/proto/etcd";
-import { etcdAddress } from "../../cluster/simulated-node.js";
-import type { EntrySeen } from "../../observation.js";
-import type { Random } from "../../world/random.js";
-import type { ClientContext } from "../client.js";
-import { toQuorateError } from "./etcd-errors.js";
+import { etcdCodecOf, type KeyValue, type ResponseHeader } from "#proto/etcd";
+import { etcdAddress } from "../../cluster/simulated-node.ts";
+import type { EntrySeen } from "../../observation.ts";
+import type { Random } from "../../world/random.ts";
+import type { ClientContext } from "../client.ts";
+import { toQuorateError } from "./etcd-errors.ts";
 
 const channelOptions = {
   "grpc.keepalive_time_ms": 2_000,

@@ -1,5 +1,5 @@
 import { type ServiceError, status } from "@grpc/grpc-js";
-import { metadataNames } from "@quorate/proto";
+import { metadataNames } from "#proto";
 import {
   Compacted,
   FutureRevision,
@@ -11,7 +11,7 @@ import {
   type QuorateError,
   SessionExpired,
   SpaceExceeded,
-} from "@quorate/sdk";
+} from "#sdk";
 
 /** Errors that etcd clients recognize by their message. Each guarantees that the request had no effect. */
 const rejections: Readonly<Record<string, (text: string) => QuorateError>> = {

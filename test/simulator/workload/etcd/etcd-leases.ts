@@ -1,6 +1,6 @@
-import { KV, Lease } from "@quorate/proto/etcd";
-import type { ClientContext } from "../client.js";
-import { bytesOf, EtcdClient } from "./etcd-client.js";
+import { KV, Lease } from "#proto/etcd";
+import type { ClientContext } from "../client.ts";
+import { bytesOf, EtcdClient } from "./etcd-client.ts";
 
 /** TTLs that clients request, in seconds. */
 const ttls = [1n, 2n, 3n];

@@ -1,9 +1,9 @@
-import { Election, KV, type LeaderResponse } from "@quorate/proto/etcd";
-import type { ClientContext } from "../client.js";
-import { electionPath } from "../elections.js";
-import { fencedPut, lockPaths } from "../locks.js";
-import { bytesOf, EtcdClient } from "./etcd-client.js";
-import { EtcdLease } from "./etcd-leases.js";
+import { Election, KV, type LeaderResponse } from "#proto/etcd";
+import type { ClientContext } from "../client.ts";
+import { electionPath } from "../elections.ts";
+import { fencedPut, lockPaths } from "../locks.ts";
+import { bytesOf, EtcdClient } from "./etcd-client.ts";
+import { EtcdLease } from "./etcd-leases.ts";
 import {
   type Contender,
   clientSide,
@@ -11,7 +11,7 @@ import {
   type Grant,
   lockService,
   type Protocol,
-} from "./etcd-protocols.js";
+} from "./etcd-protocols.ts";
 
 /** Timeouts of a lock call, in milliseconds. Many expire while the contender is still queued. */
 const waitsMs = [20, 100, 300, 1_000, 3_000];

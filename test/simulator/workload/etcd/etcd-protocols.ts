@@ -7,9 +7,9 @@ import {
   RangeRequest_SortOrder as SortOrder,
   RangeRequest_SortTarget as SortTarget,
   Watch,
-} from "@quorate/proto/etcd";
-import { DeadlineExceeded, SessionExpired } from "@quorate/sdk";
-import { bytesOf, type EtcdClient, prefixOf, revisionOf, textOf } from "./etcd-client.js";
+} from "#proto/etcd";
+import { DeadlineExceeded, SessionExpired } from "#sdk";
+import { bytesOf, type EtcdClient, prefixOf, revisionOf, textOf } from "./etcd-client.ts";
 
 /** An etcd client and the lease with which it queues for a lock or election. */
 export interface Contender {

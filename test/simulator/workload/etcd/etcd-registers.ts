@@ -5,11 +5,11 @@ import {
   Compare_CompareTarget as CompareTarget,
   KV,
   type RequestOpSchema,
-} from "@quorate/proto/etcd";
-import type { EntrySeen } from "../../observation.js";
-import type { ClientContext } from "../client.js";
-import { registerPaths } from "../registers.js";
-import { bytesOf, EtcdClient, entryOf, prefixOf, revisionOf, textOf } from "./etcd-client.js";
+} from "#proto/etcd";
+import type { EntrySeen } from "../../observation.ts";
+import type { ClientContext } from "../client.ts";
+import { registerPaths } from "../registers.ts";
+import { bytesOf, EtcdClient, entryOf, prefixOf, revisionOf, textOf } from "./etcd-client.ts";
 
 type Operation = MessageInitShape<typeof RequestOpSchema>;
 type Comparison = MessageInitShape<typeof CompareSchema>;

@@ -4,10 +4,10 @@ import {
   WatchCreateRequest_FilterType as Filter,
   Watch,
   type WatchResponse,
-} from "@quorate/proto/etcd";
-import type { WatchEventSeen } from "../../observation.js";
-import type { ClientContext } from "../client.js";
-import { bytesOf, EtcdClient, entryOf, prefixOf, revisionOf } from "./etcd-client.js";
+} from "#proto/etcd";
+import type { WatchEventSeen } from "../../observation.ts";
+import type { ClientContext } from "../client.ts";
+import { bytesOf, EtcdClient, entryOf, prefixOf, revisionOf } from "./etcd-client.ts";
 
 const watched = [
   { path: "/r", recursive: true },

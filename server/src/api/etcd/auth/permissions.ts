@@ -1,14 +1,14 @@
-import type { Written } from "@quorate/proto";
-import { type Permission, Permission_Type as Type } from "@quorate/proto/etcd";
-import type { Place } from "../../../operations/auth/rule-paths.js";
+import type { Written } from "#proto";
+import { type Permission, Permission_Type as Type } from "#proto/etcd";
+import type { Place } from "../../../operations/auth/rule-paths.ts";
 import {
   type Right,
   type RoleRecord,
   type Rule,
   subtreeEnd,
   subtreeStart,
-} from "../../../state-machine/index.js";
-import { endFromEtcd, keyFromEtcd, keyToEtcd } from "../keys.js";
+} from "../../../state-machine/index.ts";
+import { endFromEtcd, keyFromEtcd, keyToEtcd } from "../keys.ts";
 
 const reading: readonly Right[] = ["read", "watch"];
 const writing: readonly Right[] = ["write", "delete"];

@@ -1,7 +1,7 @@
-import { type AuthStore, hasModRevision, type Named, putOf } from "../../../operations/auth/auth-store.js";
-import type { Caller } from "../../../operations/auth/callers.js";
-import { authKey, authValue } from "../../../state-machine/index.js";
-import { etcdError } from "../errors.js";
+import { type AuthStore, hasModRevision, type Named, putOf } from "../../../operations/auth/auth-store.ts";
+import type { Caller } from "../../../operations/auth/callers.ts";
+import { authKey, authValue } from "../../../state-machine/index.ts";
+import { etcdError } from "../errors.ts";
 
 /**
  * Maximum attempts when the record is changed concurrently. Each failure means that another call succeeded.

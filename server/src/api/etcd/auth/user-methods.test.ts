@@ -1,15 +1,15 @@
-import { Auth } from "@quorate/proto/etcd";
 import { expect, it } from "vitest";
-import type { Done } from "../../../node/requests/proposals.js";
-import { Accounts } from "../../../operations/auth/accounts.js";
-import type { AuthNode } from "../../../operations/auth/auth-store.js";
-import { Callers } from "../../../operations/auth/callers.js";
-import { unlimited } from "../../../operations/limits/limiters.js";
-import { RequestClient } from "../../../operations/origin.js";
-import { authKey, authValue, type Command } from "../../../state-machine/index.js";
-import { put, TestMachine } from "../../../state-machine/machine.test-support.js";
-import { Headers } from "../header.js";
-import { userMethods } from "./user-methods.js";
+import { Auth } from "#proto/etcd";
+import type { Done } from "../../../node/requests/proposals.ts";
+import { Accounts } from "../../../operations/auth/accounts.ts";
+import type { AuthNode } from "../../../operations/auth/auth-store.ts";
+import { Callers } from "../../../operations/auth/callers.ts";
+import { unlimited } from "../../../operations/limits/limiters.ts";
+import { RequestClient } from "../../../operations/origin.ts";
+import { authKey, authValue, type Command } from "../../../state-machine/index.ts";
+import { put, TestMachine } from "../../../state-machine/machine.test-support.ts";
+import { Headers } from "../header.ts";
+import { userMethods } from "./user-methods.ts";
 
 it("authentication is enabled once root can log in, and adds no token or role", async () => {
   const state = new TestMachine();

@@ -1,4 +1,4 @@
-import type { Written } from "@quorate/proto";
+import type { Written } from "#proto";
 import {
   Auth,
   type AuthDisableResponse,
@@ -12,19 +12,19 @@ import {
   type AuthUserGrantRoleResponse,
   type AuthUserListResponse,
   type AuthUserRevokeRoleResponse,
-} from "@quorate/proto/etcd";
-import type { Accounts } from "../../../operations/auth/accounts.js";
-import type { Callers } from "../../../operations/auth/callers.js";
-import { checkAdministratorIsLeft } from "../../../operations/auth/last-administrator.js";
-import { TooManyPasswords } from "../../../operations/auth/login-failures.js";
-import { changes, reads } from "../../../operations/calls.js";
-import { RequestError } from "../../../operations/errors.js";
-import type { StateReader } from "../../../operations/state-reader.js";
-import { etcdError, tooManyPasswords, unimplemented } from "../errors.js";
-import type { Headers } from "../header.js";
-import { type UnaryMethod, unary } from "../method.js";
-import { changeRecord, checkAdministrator, rolesOf } from "./record-changes.js";
-import { callerOf, ROOT } from "./role-methods.js";
+} from "#proto/etcd";
+import type { Accounts } from "../../../operations/auth/accounts.ts";
+import type { Callers } from "../../../operations/auth/callers.ts";
+import { checkAdministratorIsLeft } from "../../../operations/auth/last-administrator.ts";
+import { TooManyPasswords } from "../../../operations/auth/login-failures.ts";
+import { changes, reads } from "../../../operations/calls.ts";
+import { RequestError } from "../../../operations/errors.ts";
+import type { StateReader } from "../../../operations/state-reader.ts";
+import { etcdError, tooManyPasswords, unimplemented } from "../errors.ts";
+import type { Headers } from "../header.ts";
+import { type UnaryMethod, unary } from "../method.ts";
+import { changeRecord, checkAdministrator, rolesOf } from "./record-changes.ts";
+import { callerOf, ROOT } from "./role-methods.ts";
 
 const { method } = Auth;
 

@@ -1,13 +1,13 @@
-import type { Written } from "@quorate/proto";
+import type { Written } from "#proto";
 import {
   AlarmRequest_AlarmAction as Action,
   type AlarmMember,
   type AlarmRequest,
   AlarmType,
-} from "@quorate/proto/etcd";
-import type { NodeInfo } from "../../../operations/node-info.js";
-import type { Operations } from "../../../operations/operations.js";
-import { unimplemented } from "../errors.js";
+} from "#proto/etcd";
+import type { NodeInfo } from "../../../operations/node-info.ts";
+import type { Operations } from "../../../operations/operations.ts";
+import { unimplemented } from "../errors.ts";
 
 /**
  * etcd's NOSPACE alarm. A node reports a local alarm while it lacks space, and clears it automatically. An

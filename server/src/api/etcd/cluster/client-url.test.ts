@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { dialableUrl } from "./client-url.js";
+import { dialableUrl } from "./client-url.ts";
 
 it.each([
   ["http://a:2379", ["b:7400"], "http://a:2379"],

@@ -1,5 +1,5 @@
-import { formatAddress, hostAndPort, hostOf, isWildcardHost } from "@quorate/common/address";
-import { isLoopbackHost } from "@quorate/common/loopback";
+import { formatAddress, hostAndPort, hostOf, isWildcardHost } from "#common/address";
+import { isLoopbackHost } from "#common/loopback";
 
 /**
  * Returns a URL at which clients can reach a member, or undefined if there is none. A wildcard host is

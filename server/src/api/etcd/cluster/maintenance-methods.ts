@@ -1,4 +1,4 @@
-import type { Written } from "@quorate/proto";
+import type { Written } from "#proto";
 import {
   type AlarmResponse,
   type DefragmentResponse,
@@ -8,19 +8,19 @@ import {
   Maintenance,
   type MoveLeaderResponse,
   type StatusResponse,
-} from "@quorate/proto/etcd";
-import type { BeginBackup } from "../../../backup/requested-backup.js";
-import { changes, local, reads } from "../../../operations/calls.js";
-import type { NodeInfo } from "../../../operations/node-info.js";
-import type { Operations } from "../../../operations/operations.js";
-import type { StateView } from "../../../operations/state-reader.js";
-import { etcdError, unimplemented } from "../errors.js";
-import { ETCD_CLUSTER_VERSION, ETCD_VERSION } from "../etcd-version.js";
-import type { Headers } from "../header.js";
-import { type StreamMethod, streaming, type UnaryMethod, unary } from "../method.js";
-import type { Alarms } from "./alarms.js";
-import { memberOf } from "./member-methods.js";
-import { SnapshotStream } from "./snapshot.js";
+} from "#proto/etcd";
+import type { BeginBackup } from "../../../backup/requested-backup.ts";
+import { changes, local, reads } from "../../../operations/calls.ts";
+import type { NodeInfo } from "../../../operations/node-info.ts";
+import type { Operations } from "../../../operations/operations.ts";
+import type { StateView } from "../../../operations/state-reader.ts";
+import { etcdError, unimplemented } from "../errors.ts";
+import { ETCD_CLUSTER_VERSION, ETCD_VERSION } from "../etcd-version.ts";
+import type { Headers } from "../header.ts";
+import { type StreamMethod, streaming, type UnaryMethod, unary } from "../method.ts";
+import type { Alarms } from "./alarms.ts";
+import { memberOf } from "./member-methods.ts";
+import { SnapshotStream } from "./snapshot.ts";
 
 const { method } = Maintenance;
 

@@ -1,10 +1,10 @@
-import { bounds } from "../../../bounds.js";
-import { asBuffer, valueToBytes } from "../../../codec/bytes.js";
-import type { NodeInfo } from "../../../operations/node-info.js";
-import type { Operations } from "../../../operations/operations.js";
-import { keyRange } from "../../../operations/ranges.js";
-import type { StateView } from "../../../operations/state-reader.js";
-import { type Key, keyOfCluster, type Put } from "../../../state-machine/index.js";
+import { bounds } from "../../../bounds.ts";
+import { asBuffer, valueToBytes } from "../../../codec/bytes.ts";
+import type { NodeInfo } from "../../../operations/node-info.ts";
+import type { Operations } from "../../../operations/operations.ts";
+import { keyRange } from "../../../operations/ranges.ts";
+import type { StateView } from "../../../operations/state-reader.ts";
+import { type Key, keyOfCluster, type Put } from "../../../state-machine/index.ts";
 
 type PublishingNode = Pick<NodeInfo, "onStop" | "readiness" | "status">;
 

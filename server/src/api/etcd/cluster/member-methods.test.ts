@@ -1,11 +1,11 @@
-import { Cluster, type MemberListResponse } from "@quorate/proto/etcd";
 import { expect, it, vi } from "vitest";
-import type { KnownMember } from "../../../node/members/member-list.js";
-import { unlimited } from "../../../operations/limits/limiters.js";
-import { Operations } from "../../../operations/operations.js";
-import { RequestClient } from "../../../operations/origin.js";
-import { Headers } from "../header.js";
-import { memberMethods } from "./member-methods.js";
+import { Cluster, type MemberListResponse } from "#proto/etcd";
+import type { KnownMember } from "../../../node/members/member-list.ts";
+import { unlimited } from "../../../operations/limits/limiters.ts";
+import { Operations } from "../../../operations/operations.ts";
+import { RequestClient } from "../../../operations/origin.ts";
+import { Headers } from "../header.ts";
+import { memberMethods } from "./member-methods.ts";
 
 const client = new RequestClient({ user: "" }, "127.0.0.1:1", unlimited);
 

@@ -1,4 +1,4 @@
-import type { Written } from "@quorate/proto";
+import type { Written } from "#proto";
 import {
   Cluster,
   type Member,
@@ -7,21 +7,21 @@ import {
   type MemberPromoteResponse,
   type MemberRemoveResponse,
   type MemberUpdateResponse,
-} from "@quorate/proto/etcd";
-import type { AdministeredChange } from "../../../node/members/administration.js";
-import { learnerBehind } from "../../../node/members/administrative-decision.js";
-import type { KnownMember } from "../../../node/members/member-list.js";
-import { changes, reads } from "../../../operations/calls.js";
-import { RequestError } from "../../../operations/errors.js";
-import type { NodeInfo } from "../../../operations/node-info.js";
-import type { Operations } from "../../../operations/operations.js";
-import { peerAddressOf } from "../../../operations/peer-address.js";
-import type { StateView } from "../../../operations/state-reader.js";
-import { etcdError, unimplemented } from "../errors.js";
-import type { Headers } from "../header.js";
-import { type UnaryMethod, unary } from "../method.js";
-import { dialableUrl } from "./client-url.js";
-import type { MemberEndpoints } from "./member-endpoints.js";
+} from "#proto/etcd";
+import type { AdministeredChange } from "../../../node/members/administration.ts";
+import { learnerBehind } from "../../../node/members/administrative-decision.ts";
+import type { KnownMember } from "../../../node/members/member-list.ts";
+import { changes, reads } from "../../../operations/calls.ts";
+import { RequestError } from "../../../operations/errors.ts";
+import type { NodeInfo } from "../../../operations/node-info.ts";
+import type { Operations } from "../../../operations/operations.ts";
+import { peerAddressOf } from "../../../operations/peer-address.ts";
+import type { StateView } from "../../../operations/state-reader.ts";
+import { etcdError, unimplemented } from "../errors.ts";
+import type { Headers } from "../header.ts";
+import { type UnaryMethod, unary } from "../method.ts";
+import { dialableUrl } from "./client-url.ts";
+import type { MemberEndpoints } from "./member-endpoints.ts";
 
 /** Returns the member with the given ID. */
 export function memberOf(node: Pick<NodeInfo, "memberList">, id: bigint): KnownMember | undefined {

@@ -1,11 +1,11 @@
 import { gunzipSync, gzipSync } from "node:zlib";
 import { expect, it, vi } from "vitest";
-import { eventuallyPasses } from "../../../../../test/eventually.js";
-import { requestedBackups } from "../../../backup/requested-backup.js";
-import { bounds } from "../../../bounds.js";
-import { HeldHistory } from "../../../node/maintenance/held-history.js";
-import { put, TestMachine } from "../../../state-machine/machine.test-support.js";
-import { gzipPadding, SnapshotStream } from "./snapshot.js";
+import { eventuallyPasses } from "../../../../../test/eventually.ts";
+import { requestedBackups } from "../../../backup/requested-backup.ts";
+import { bounds } from "../../../bounds.ts";
+import { HeldHistory } from "../../../node/maintenance/held-history.ts";
+import { put, TestMachine } from "../../../state-machine/machine.test-support.ts";
+import { gzipPadding, SnapshotStream } from "./snapshot.ts";
 
 /** Starts a Snapshot call at a node that has to install the leader's state before it can read. */
 function snapshotAtLateFollower(isRead: boolean) {

@@ -1,14 +1,14 @@
 import { Readable } from "node:stream";
 import { constants, createGzip } from "node:zlib";
-import type { Written } from "@quorate/proto";
-import type { SnapshotResponse } from "@quorate/proto/etcd";
-import type { BeginBackup } from "../../../backup/requested-backup.js";
-import { bounds } from "../../../bounds.js";
-import { RequestError } from "../../../operations/errors.js";
-import { ETCD_CLUSTER_VERSION } from "../etcd-version.js";
-import type { Headers } from "../header.js";
-import type { EtcdStream, StreamHandler } from "../method.js";
-import { toEtcdError } from "../serving.js";
+import type { Written } from "#proto";
+import type { SnapshotResponse } from "#proto/etcd";
+import type { BeginBackup } from "../../../backup/requested-backup.ts";
+import { bounds } from "../../../bounds.ts";
+import { RequestError } from "../../../operations/errors.ts";
+import { ETCD_CLUSTER_VERSION } from "../etcd-version.ts";
+import type { Headers } from "../header.ts";
+import type { EtcdStream, StreamHandler } from "../method.ts";
+import { toEtcdError } from "../serving.ts";
 
 /** The size of a snapshot chunk, in bytes. */
 const PIECE_BYTES = 65_536;

@@ -1,14 +1,14 @@
 import { status } from "@grpc/grpc-js";
 import * as fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { overloaded } from "../../../node/failure.js";
-import { unlimited } from "../../../operations/limits/limiters.js";
-import type { Operations } from "../../../operations/operations.js";
-import { RequestClient } from "../../../operations/origin.js";
-import type { CommandBody, Range } from "../../../state-machine/index.js";
-import { del, put, TestMachine, txn } from "../../../state-machine/machine.test-support.js";
-import { type Acquired, acquire } from "./acquisition.js";
-import { OwnerQueue } from "./owner-queue.js";
+import { overloaded } from "../../../node/failure.ts";
+import { unlimited } from "../../../operations/limits/limiters.ts";
+import type { Operations } from "../../../operations/operations.ts";
+import { RequestClient } from "../../../operations/origin.ts";
+import type { CommandBody, Range } from "../../../state-machine/index.ts";
+import { del, put, TestMachine, txn } from "../../../state-machine/machine.test-support.ts";
+import { type Acquired, acquire } from "./acquisition.ts";
+import { OwnerQueue } from "./owner-queue.ts";
 
 const [HOLDER, WAITER] = [0xa00, 0xb00];
 const shed = overloaded("requests", 1);

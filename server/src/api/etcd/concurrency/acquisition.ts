@@ -1,8 +1,8 @@
 import { status } from "@grpc/grpc-js";
-import { cancelled, outcomeOf, RequestError } from "../../../operations/errors.js";
-import { unlimited } from "../../../operations/limits/limiters.js";
-import type { Operations } from "../../../operations/operations.js";
-import { type Client, RequestClient } from "../../../operations/origin.js";
+import { cancelled, outcomeOf, RequestError } from "../../../operations/errors.ts";
+import { unlimited } from "../../../operations/limits/limiters.ts";
+import type { Operations } from "../../../operations/operations.ts";
+import { type Client, RequestClient } from "../../../operations/origin.ts";
 import {
   type Compare,
   type DoneResult,
@@ -13,10 +13,10 @@ import {
   type Put,
   subtreeStart,
   type Value,
-} from "../../../state-machine/index.js";
-import { EtcdError } from "../errors.js";
-import { originOf } from "../limits.js";
-import { createdAt, deleteOf, type OwnerQueue, putOf } from "./owner-queue.js";
+} from "../../../state-machine/index.ts";
+import { EtcdError } from "../errors.ts";
+import { originOf } from "../limits.ts";
+import { createdAt, deleteOf, type OwnerQueue, putOf } from "./owner-queue.ts";
 
 /** TTL of the lease granted to a call that specifies none, as in etcd. Only the client can renew it. */
 const DEFAULT_LEASE_TTL_MS = 60_000;

@@ -1,4 +1,4 @@
-import type { Written } from "@quorate/proto";
+import type { Written } from "#proto";
 import {
   type CampaignResponse,
   Election,
@@ -7,16 +7,16 @@ import {
   type LeaderResponse,
   type ProclaimResponse,
   type ResignResponse,
-} from "@quorate/proto/etcd";
-import { valueFromBytes } from "../../../codec/bytes.js";
-import { operationCalls } from "../../../operations/calls.js";
-import type { Operations } from "../../../operations/operations.js";
-import { leaseIdField, leaseIdOf } from "../../../state-machine/index.js";
-import { Outflow } from "../../grpc/outflow.js";
-import { EtcdError, etcdError } from "../errors.js";
-import type { Headers } from "../header.js";
-import { keyFromEtcd, keyToEtcd } from "../keys.js";
-import { toKeyValue } from "../kv/key-value.js";
+} from "#proto/etcd";
+import { valueFromBytes } from "../../../codec/bytes.ts";
+import { operationCalls } from "../../../operations/calls.ts";
+import type { Operations } from "../../../operations/operations.ts";
+import { leaseIdField, leaseIdOf } from "../../../state-machine/index.ts";
+import { Outflow } from "../../grpc/outflow.ts";
+import { EtcdError, etcdError } from "../errors.ts";
+import type { Headers } from "../header.ts";
+import { keyFromEtcd, keyToEtcd } from "../keys.ts";
+import { toKeyValue } from "../kv/key-value.ts";
 import {
   type EtcdStream,
   type StreamHandler,
@@ -24,11 +24,11 @@ import {
   streaming,
   type UnaryMethod,
   unary,
-} from "../method.js";
-import { numberOf } from "../numbers.js";
-import { toEtcdError } from "../serving.js";
-import { acquire } from "./acquisition.js";
-import { createdAt, deleteOf, type OwnerQueue, putOf } from "./owner-queue.js";
+} from "../method.ts";
+import { numberOf } from "../numbers.ts";
+import { toEtcdError } from "../serving.ts";
+import { acquire } from "./acquisition.ts";
+import { createdAt, deleteOf, type OwnerQueue, putOf } from "./owner-queue.ts";
 
 const UNKNOWN = 2;
 

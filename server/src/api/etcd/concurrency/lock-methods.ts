@@ -1,16 +1,16 @@
-import type { Written } from "@quorate/proto";
-import { Lock, type LockResponse, type UnlockResponse } from "@quorate/proto/etcd";
-import { operationCalls } from "../../../operations/calls.js";
-import { outcomeOf } from "../../../operations/errors.js";
-import type { Operations } from "../../../operations/operations.js";
-import { type DeleteResult, leaseIdOf } from "../../../state-machine/index.js";
-import { etcdError } from "../errors.js";
-import type { Headers } from "../header.js";
-import { keyFromEtcd, keyToEtcd } from "../keys.js";
-import { originOf } from "../limits.js";
-import { type UnaryMethod, unary } from "../method.js";
-import { acquire } from "./acquisition.js";
-import { deleteOf, type OwnerQueue } from "./owner-queue.js";
+import type { Written } from "#proto";
+import { Lock, type LockResponse, type UnlockResponse } from "#proto/etcd";
+import { operationCalls } from "../../../operations/calls.ts";
+import { outcomeOf } from "../../../operations/errors.ts";
+import type { Operations } from "../../../operations/operations.ts";
+import { type DeleteResult, leaseIdOf } from "../../../state-machine/index.ts";
+import { etcdError } from "../errors.ts";
+import type { Headers } from "../header.ts";
+import { keyFromEtcd, keyToEtcd } from "../keys.ts";
+import { originOf } from "../limits.ts";
+import { type UnaryMethod, unary } from "../method.ts";
+import { acquire } from "./acquisition.ts";
+import { deleteOf, type OwnerQueue } from "./owner-queue.ts";
 
 /** Implements etcd's Lock service. */
 export function lockMethods(operations: Operations, headers: Headers, queue: OwnerQueue): UnaryMethod[] {

@@ -1,12 +1,12 @@
 import { expect, it, vi } from "vitest";
-import { bounds } from "../../../bounds.js";
-import { HeldHistory } from "../../../node/maintenance/held-history.js";
-import { Limiters } from "../../../operations/limits/limiters.js";
-import { partialNode } from "../../../operations/node.test-support.js";
-import { Operations } from "../../../operations/operations.js";
-import { RequestClient } from "../../../operations/origin.js";
-import { put, TestMachine } from "../../../state-machine/machine.test-support.js";
-import { OwnerQueue } from "./owner-queue.js";
+import { bounds } from "../../../bounds.ts";
+import { HeldHistory } from "../../../node/maintenance/held-history.ts";
+import { Limiters } from "../../../operations/limits/limiters.ts";
+import { partialNode } from "../../../operations/node.test-support.ts";
+import { Operations } from "../../../operations/operations.ts";
+import { RequestClient } from "../../../operations/origin.ts";
+import { put, TestMachine } from "../../../state-machine/machine.test-support.ts";
+import { OwnerQueue } from "./owner-queue.ts";
 
 it("calls that have read a long queue hold no memory while they wait in it", async () => {
   using _ = vi.spyOn(bounds, "unreadBytesMax", "get").mockReturnValue(8_000_000);

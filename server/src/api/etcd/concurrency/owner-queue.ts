@@ -1,9 +1,9 @@
-import { isInQueue, isSequentialEntry } from "@quorate/common/recipes/lock-queues";
-import { outcomeOf } from "../../../operations/errors.js";
-import type { LeaseState } from "../../../operations/leases/lease-state.js";
-import type { Operations } from "../../../operations/operations.js";
-import type { Client } from "../../../operations/origin.js";
-import { keyRange } from "../../../operations/ranges.js";
+import { isInQueue, isSequentialEntry } from "#common/recipes/lock-queues";
+import { outcomeOf } from "../../../operations/errors.ts";
+import type { LeaseState } from "../../../operations/leases/lease-state.ts";
+import type { Operations } from "../../../operations/operations.ts";
+import type { Client } from "../../../operations/origin.ts";
+import { keyRange } from "../../../operations/ranges.ts";
 import {
   type Compare,
   type DeleteRange,
@@ -17,8 +17,8 @@ import {
   type TxnOperation,
   type TxnResult,
   type Value,
-} from "../../../state-machine/index.js";
-import { originOf } from "../limits.js";
+} from "../../../state-machine/index.ts";
+import { originOf } from "../limits.ts";
 
 /**
  * Reads and changes the queues of locks and elections. As in etcd and clientv3, a caller waits for every

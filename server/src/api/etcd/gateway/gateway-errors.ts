@@ -1,6 +1,6 @@
 import { STATUS_CODES } from "node:http";
 import { status } from "@grpc/grpc-js";
-import type { EtcdError } from "../errors.js";
+import type { EtcdError } from "../errors.ts";
 
 /** Maps gRPC status codes to HTTP statuses, as etcd's gateway does. */
 const httpStatuses: Readonly<Partial<Record<status, number>>> = {

@@ -1,6 +1,6 @@
-import { PutRequestSchema, RangeRequestSchema, RangeResponseSchema } from "@quorate/proto/etcd";
 import { expect, it } from "vitest";
-import { Documents, requestOf, responseJson } from "./json.js";
+import { PutRequestSchema, RangeRequestSchema, RangeResponseSchema } from "#proto/etcd";
+import { Documents, requestOf, responseJson } from "./json.ts";
 
 it("splits chunked input into JSON documents", () => {
   const text = '{"a":{"b":"}\\"{"}} \n{}{"c":1}';

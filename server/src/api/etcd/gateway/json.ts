@@ -7,10 +7,10 @@ import {
   toJson,
 } from "@bufbuild/protobuf";
 import { status } from "@grpc/grpc-js";
-import type { Codec, Written } from "@quorate/proto";
-import { etcdCodecOf } from "@quorate/proto/etcd";
-import { hasTooManyJsonFields } from "../../grpc/field-limit.js";
-import { EtcdError, etcdError } from "../errors.js";
+import type { Codec, Written } from "#proto";
+import { etcdCodecOf } from "#proto/etcd";
+import { hasTooManyJsonFields } from "../../grpc/field-limit.ts";
+import { EtcdError, etcdError } from "../errors.ts";
 
 const codecs = new Map<DescMessage, Codec<Message>>();
 

@@ -1,8 +1,8 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
 import { isMessage, type Message } from "@bufbuild/protobuf";
-import { LeaseTimeToLiveRequestSchema, RangeRequestSchema, TxnRequestSchema } from "@quorate/proto/etcd";
-import type { PipelinePlace } from "../../../operations/limits/call-memory.js";
+import { LeaseTimeToLiveRequestSchema, RangeRequestSchema, TxnRequestSchema } from "#proto/etcd";
+import type { PipelinePlace } from "../../../operations/limits/call-memory.ts";
 
 /** For each connection, the responses that wait behind an earlier one. */
 const queues = new WeakMap<Socket, Set<ServerResponse>>();

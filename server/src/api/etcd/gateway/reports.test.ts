@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { Alarms } from "../cluster/alarms.js";
-import { Reports } from "./reports.js";
+import { Alarms } from "../cluster/alarms.ts";
+import { Reports } from "./reports.ts";
 
 /** The response of a healthy voter, with `differences` overriding its status. */
 function get(url: string, differences: object = {}, unreadyReason?) {

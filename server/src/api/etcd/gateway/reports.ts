@@ -1,7 +1,7 @@
-import type { Callers } from "../../../operations/auth/callers.js";
-import type { NodeInfo } from "../../../operations/node-info.js";
-import type { Alarms } from "../cluster/alarms.js";
-import { ETCD_CLUSTER_VERSION, ETCD_VERSION } from "../etcd-version.js";
+import type { Callers } from "../../../operations/auth/callers.ts";
+import type { NodeInfo } from "../../../operations/node-info.ts";
+import type { Alarms } from "../cluster/alarms.ts";
+import { ETCD_CLUSTER_VERSION, ETCD_VERSION } from "../etcd-version.ts";
 
 interface Report {
   readonly status: number;

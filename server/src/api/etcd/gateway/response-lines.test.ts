@@ -3,8 +3,8 @@ import { createServer } from "node:http";
 import { type AddressInfo, connect } from "node:net";
 import { text } from "node:stream/consumers";
 import { expect, it, onTestFinished } from "vitest";
-import { EncodedMessage } from "../../grpc/encoded-message.js";
-import { responseLines } from "./response-lines.js";
+import { EncodedMessage } from "../../grpc/encoded-message.ts";
+import { responseLines } from "./response-lines.ts";
 
 it("small and large lines that are written together arrive in order, each in its own chunk", async () => {
   const large = Buffer.alloc(0x80000, "x");

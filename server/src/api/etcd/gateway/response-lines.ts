@@ -1,8 +1,8 @@
 import type { ServerResponse } from "node:http";
 import { Http2ServerResponse } from "node:http2";
 import { Writable } from "node:stream";
-import { type WriteCallback, writeInPieces } from "../../../transport/piecewise-writes.js";
-import type { EncodedMessage } from "../../grpc/encoded-message.js";
+import { type WriteCallback, writeInPieces } from "../../../transport/piecewise-writes.ts";
+import type { EncodedMessage } from "../../grpc/encoded-message.ts";
 
 /** One response of a gateway stream, with its line end. */
 export interface Line {

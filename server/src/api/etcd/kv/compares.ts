@@ -2,11 +2,11 @@ import {
   Compare_CompareResult as CompareResult,
   Compare_CompareTarget as CompareTarget,
   type Compare as EtcdCompare,
-} from "@quorate/proto/etcd";
-import { type Compare, leaseIdOf, type Relation } from "../../../state-machine/index.js";
-import { etcdError } from "../errors.js";
-import { endFromEtcd, keyFromEtcd } from "../keys.js";
-import { numberOf } from "../numbers.js";
+} from "#proto/etcd";
+import { type Compare, leaseIdOf, type Relation } from "../../../state-machine/index.ts";
+import { etcdError } from "../errors.ts";
+import { endFromEtcd, keyFromEtcd } from "../keys.ts";
+import { numberOf } from "../numbers.ts";
 
 const relations: Readonly<Record<CompareResult, Relation>> = {
   [CompareResult.EQUAL]: "equal",

@@ -1,8 +1,8 @@
-import type { Written } from "@quorate/proto";
-import type { KeyValue } from "@quorate/proto/etcd";
-import { type Entry, leaseIdField, valueLength } from "../../../state-machine/index.js";
-import { keyToEtcd } from "../keys.js";
-import type { ListOf } from "../responses/long-response.js";
+import type { Written } from "#proto";
+import type { KeyValue } from "#proto/etcd";
+import { type Entry, leaseIdField, valueLength } from "../../../state-machine/index.ts";
+import { keyToEtcd } from "../keys.ts";
+import type { ListOf } from "../responses/long-response.ts";
 
 /** Converts an entry to etcd's KeyValue message. */
 export function toKeyValue(entry: Entry, keysOnly = false): Written<KeyValue> {

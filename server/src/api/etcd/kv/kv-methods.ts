@@ -1,12 +1,12 @@
-import type { Written } from "@quorate/proto";
-import { type CompactionResponse, KV } from "@quorate/proto/etcd";
-import { bounds } from "../../../bounds.js";
-import { changes, operationCalls } from "../../../operations/calls.js";
-import { outcomeOf } from "../../../operations/errors.js";
-import type { Operations } from "../../../operations/operations.js";
-import type { Client } from "../../../operations/origin.js";
-import { runPaced } from "../../../operations/reads/paced-steps.js";
-import { ResponseTooLarge } from "../../../operations/reads/unpaged-read.js";
+import type { Written } from "#proto";
+import { type CompactionResponse, KV } from "#proto/etcd";
+import { bounds } from "../../../bounds.ts";
+import { changes, operationCalls } from "../../../operations/calls.ts";
+import { outcomeOf } from "../../../operations/errors.ts";
+import type { Operations } from "../../../operations/operations.ts";
+import type { Client } from "../../../operations/origin.ts";
+import { runPaced } from "../../../operations/reads/paced-steps.ts";
+import { ResponseTooLarge } from "../../../operations/reads/unpaged-read.ts";
 import {
   type DeleteResult,
   isReadOnly,
@@ -18,18 +18,18 @@ import {
   resultBytes,
   TXN_PAST_BYTES_MAX,
   type TxnResult,
-} from "../../../state-machine/index.js";
-import { appliedButTooLarge, responseTooLarge } from "../errors.js";
-import type { Headers } from "../header.js";
-import { originOf } from "../limits.js";
-import { type UnaryMethod, unary } from "../method.js";
-import { numberOf } from "../numbers.js";
-import { streamedIfLarge } from "../responses/long-response.js";
-import { checkMessageLength } from "../responses/message-length.js";
-import { translated } from "../translated.js";
-import { buildRangeResponse, readOptionsOf, toRange } from "./ranges.js";
-import { buildTxnResponse, toTxn } from "./transactions.js";
-import { toDelete, toDeleteResponse, toPut, toPutResponse } from "./writes.js";
+} from "../../../state-machine/index.ts";
+import { appliedButTooLarge, responseTooLarge } from "../errors.ts";
+import type { Headers } from "../header.ts";
+import { originOf } from "../limits.ts";
+import { type UnaryMethod, unary } from "../method.ts";
+import { numberOf } from "../numbers.ts";
+import { streamedIfLarge } from "../responses/long-response.ts";
+import { checkMessageLength } from "../responses/message-length.ts";
+import { translated } from "../translated.ts";
+import { buildRangeResponse, readOptionsOf, toRange } from "./ranges.ts";
+import { buildTxnResponse, toTxn } from "./transactions.ts";
+import { toDelete, toDeleteResponse, toPut, toPutResponse } from "./writes.ts";
 
 const rangeCall = {
   ...operationCalls.list,

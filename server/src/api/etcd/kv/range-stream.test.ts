@@ -1,15 +1,15 @@
 import { create } from "@bufbuild/protobuf";
-import { RangeRequestSchema } from "@quorate/proto/etcd";
 import { expect, it, vi } from "vitest";
-import { eventuallyPasses } from "../../../../../test/eventually.js";
-import { bounds } from "../../../bounds.js";
-import { operationBounds } from "../../../operations/bounds.js";
-import { UnsentBytes } from "../../../operations/limits/unsent-bytes.js";
-import type { Operations } from "../../../operations/operations.js";
-import { put, TestMachine } from "../../../state-machine/machine.test-support.js";
-import type { Headers } from "../header.js";
-import type { StreamMethod } from "../method.js";
-import { rangeStreamMethod } from "./range-stream.js";
+import { RangeRequestSchema } from "#proto/etcd";
+import { eventuallyPasses } from "../../../../../test/eventually.ts";
+import { bounds } from "../../../bounds.ts";
+import { operationBounds } from "../../../operations/bounds.ts";
+import { UnsentBytes } from "../../../operations/limits/unsent-bytes.ts";
+import type { Operations } from "../../../operations/operations.ts";
+import { put, TestMachine } from "../../../state-machine/machine.test-support.ts";
+import type { Headers } from "../header.ts";
+import type { StreamMethod } from "../method.ts";
+import { rangeStreamMethod } from "./range-stream.ts";
 
 it("a RangeStream with an unread chunk is reset only while the node has too many unsent bytes", async () => {
   const test = new TestMachine();

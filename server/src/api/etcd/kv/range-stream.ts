@@ -1,18 +1,18 @@
-import type { Written } from "@quorate/proto";
-import { KV, type RangeRequest, type RangeResponse, type RangeStreamResponse } from "@quorate/proto/etcd";
-import { operationCalls } from "../../../operations/calls.js";
-import { outcomeOf } from "../../../operations/errors.js";
-import type { Operations } from "../../../operations/operations.js";
-import type { Range, RangeResult } from "../../../state-machine/index.js";
-import { apiBounds } from "../../bounds.js";
-import { Outflow } from "../../grpc/outflow.js";
-import { unimplemented } from "../errors.js";
-import type { Headers } from "../header.js";
-import { type EtcdStream, type StreamHandler, type StreamMethod, streaming } from "../method.js";
-import { toEtcdError } from "../serving.js";
-import { translated } from "../translated.js";
-import { toKeyValue } from "./key-value.js";
-import { isPlain, toRange } from "./ranges.js";
+import type { Written } from "#proto";
+import { KV, type RangeRequest, type RangeResponse, type RangeStreamResponse } from "#proto/etcd";
+import { operationCalls } from "../../../operations/calls.ts";
+import { outcomeOf } from "../../../operations/errors.ts";
+import type { Operations } from "../../../operations/operations.ts";
+import type { Range, RangeResult } from "../../../state-machine/index.ts";
+import { apiBounds } from "../../bounds.ts";
+import { Outflow } from "../../grpc/outflow.ts";
+import { unimplemented } from "../errors.ts";
+import type { Headers } from "../header.ts";
+import { type EtcdStream, type StreamHandler, type StreamMethod, streaming } from "../method.ts";
+import { toEtcdError } from "../serving.ts";
+import { translated } from "../translated.ts";
+import { toKeyValue } from "./key-value.ts";
+import { isPlain, toRange } from "./ranges.ts";
 
 /** Implements etcd 3.7's RangeStream, which returns a Range response in chunks read at a single revision. */
 export function rangeStreamMethod(operations: Operations, headers: Headers): StreamMethod {

@@ -1,4 +1,4 @@
-import type { Written } from "@quorate/proto";
+import type { Written } from "#proto";
 import {
   RangeRequest_SortOrder as Order,
   type RangeRequest,
@@ -6,9 +6,9 @@ import {
   RangeResponseSchema,
   type ResponseHeader,
   RangeRequest_SortTarget as Target,
-} from "@quorate/proto/etcd";
-import type { UnpagedList } from "../../../operations/reads/key-reads.js";
-import type { Selection } from "../../../operations/reads/unpaged-read.js";
+} from "#proto/etcd";
+import type { UnpagedList } from "../../../operations/reads/key-reads.ts";
+import type { Selection } from "../../../operations/reads/unpaged-read.ts";
 import {
   compareValues,
   type Entry,
@@ -16,13 +16,13 @@ import {
   type RangeEntry,
   type RangeResult,
   type Steps,
-} from "../../../state-machine/index.js";
-import { etcdError } from "../errors.js";
-import { endFromEtcd, keyFromEtcd } from "../keys.js";
-import { numberOf } from "../numbers.js";
-import { type LongResponse, responseWith } from "../responses/long-response.js";
-import { sortInSteps } from "../responses/sorting.js";
-import { listOf } from "./key-value.js";
+} from "../../../state-machine/index.ts";
+import { etcdError } from "../errors.ts";
+import { endFromEtcd, keyFromEtcd } from "../keys.ts";
+import { numberOf } from "../numbers.ts";
+import { type LongResponse, responseWith } from "../responses/long-response.ts";
+import { sortInSteps } from "../responses/sorting.ts";
+import { listOf } from "./key-value.ts";
 
 /** Maximum number of entries processed per step, which takes less than a millisecond. */
 const STEP_ENTRIES = 8_192;
@@ -58,7 +58,10 @@ function limitOf(request: RangeRequest): number {
  */
 export function toRange(request: RangeRequest): Range {
   if (request.key.length === 0) throw etcdError("emptyKey");
-  if (Order[request.sortOrder] === undefined || Target[request.sortTarget] === undefined) {
+  if (
+    !Object.values<number>(Order).includes(request.sortOrder) ||
+    !Object.values<number>(Target).includes(request.sortTarget)
+  ) {
     throw etcdError("invalidSortOption");
   }
   const limit = limitOf(request);
@@ -91,7 +94,7 @@ function selectionOf(request: RangeRequest): Selection | undefined {
   const sign = sortOrder === Order.DESCEND ? -1 : 1;
   function* keepBest(entries: RangeEntry[]): Steps<RangeEntry[]> {
     if (sortTarget === Target.KEY) return sign < 0 ? entries.slice(-limit) : entries.slice(0, limit);
-    const difference = differences[sortTarget];
+    const difference = differenceBy(sortTarget);
     const sorted = yield* sortInSteps(entries, ({ entry: left }, { entry: right }) =>
       left === undefined || right === undefined ? 0 : sign * difference(left, right),
     );
@@ -139,12 +142,13 @@ function isWithin(revision: number, min: bigint, max: bigint): boolean {
 function* sortEntries(entries: Entry[], { sortOrder, sortTarget }: RangeRequest): Steps<Entry[]> {
   if (sortTarget === Target.KEY) return sortOrder === Order.DESCEND ? entries.reverse() : entries;
   const sign = sortOrder === Order.DESCEND ? -1 : 1;
-  return yield* sortInSteps(entries, (left, right) => sign * differences[sortTarget](left, right));
+  const difference = differenceBy(sortTarget);
+  return yield* sortInSteps(entries, (left, right) => sign * difference(left, right));
 }
 
-const differences: Readonly<Record<Exclude<Target, Target.KEY>, (left: Entry, right: Entry) => number>> = {
-  [Target.VERSION]: (left, right) => left.version - right.version,
-  [Target.CREATE]: (left, right) => left.createRevision - right.createRevision,
-  [Target.MOD]: (left, right) => left.modRevision - right.modRevision,
-  [Target.VALUE]: (left, right) => compareValues(left.value, right.value),
-};
+function differenceBy(target: Target): (left: Entry, right: Entry) => number {
+  if (target === Target.VERSION) return (left, right) => left.version - right.version;
+  if (target === Target.CREATE) return (left, right) => left.createRevision - right.createRevision;
+  if (target === Target.MOD) return (left, right) => left.modRevision - right.modRevision;
+  return (left, right) => compareValues(left.value, right.value);
+}

@@ -1,5 +1,5 @@
 import type { Message } from "@bufbuild/protobuf";
-import type { Written } from "@quorate/proto";
+import type { Written } from "#proto";
 import {
   type RequestOp,
   type ResponseHeader,
@@ -8,8 +8,8 @@ import {
   type TxnRequest,
   type TxnResponse,
   TxnResponseSchema,
-} from "@quorate/proto/etcd";
-import { bounds } from "../../../bounds.js";
+} from "#proto/etcd";
+import { bounds } from "../../../bounds.ts";
 import {
   checkTxn,
   type Result,
@@ -17,13 +17,13 @@ import {
   type Txn,
   type TxnOperation,
   type TxnResult,
-} from "../../../state-machine/index.js";
-import { etcdError } from "../errors.js";
-import { LongResponse, type NestedResponse, responseWith } from "../responses/long-response.js";
-import { toCompare } from "./compares.js";
-import { bytesOfEntry } from "./key-value.js";
-import { buildRangeResponse, toRange } from "./ranges.js";
-import { toDelete, toDeleteResponse, toPut, toPutResponse } from "./writes.js";
+} from "../../../state-machine/index.ts";
+import { etcdError } from "../errors.ts";
+import { LongResponse, type NestedResponse, responseWith } from "../responses/long-response.ts";
+import { toCompare } from "./compares.ts";
+import { bytesOfEntry } from "./key-value.ts";
+import { buildRangeResponse, toRange } from "./ranges.ts";
+import { toDelete, toDeleteResponse, toPut, toPutResponse } from "./writes.ts";
 
 /**
  * `limit` is the maximum number of operations per list, minus those of the enclosing transactions.

@@ -1,4 +1,4 @@
-import type { Written } from "@quorate/proto";
+import type { Written } from "#proto";
 import {
   type DeleteRangeRequest,
   type DeleteRangeResponse,
@@ -6,8 +6,8 @@ import {
   type PutRequest,
   type PutResponse,
   type ResponseHeader,
-} from "@quorate/proto/etcd";
-import { valueFromBytes } from "../../../codec/bytes.js";
+} from "#proto/etcd";
+import { valueFromBytes } from "../../../codec/bytes.ts";
 import {
   type DeleteRange,
   type DeleteResult,
@@ -15,11 +15,11 @@ import {
   leaseIdOf,
   type Put,
   type PutResult,
-} from "../../../state-machine/index.js";
-import { etcdError } from "../errors.js";
-import { endFromEtcd, keyFromEtcd } from "../keys.js";
-import { type LongResponse, responseWith } from "../responses/long-response.js";
-import { listOf, toKeyValue } from "./key-value.js";
+} from "../../../state-machine/index.ts";
+import { etcdError } from "../errors.ts";
+import { endFromEtcd, keyFromEtcd } from "../keys.ts";
+import { type LongResponse, responseWith } from "../responses/long-response.ts";
+import { listOf, toKeyValue } from "./key-value.ts";
 
 /** @throws EtcdError for a request that etcd rejects. */
 export function toPut(request: PutRequest): Put {

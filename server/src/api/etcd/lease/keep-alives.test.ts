@@ -1,10 +1,10 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { expect, it } from "vitest";
-import { nobody } from "../../../operations/auth/callers.js";
-import { unlimited } from "../../../operations/limits/limiters.js";
-import { RequestClient } from "../../../operations/origin.js";
-import { LeaderLoss } from "../leader-loss.js";
-import { keepAliveMethod } from "./lease-methods.js";
+import { nobody } from "../../../operations/auth/callers.ts";
+import { unlimited } from "../../../operations/limits/limiters.ts";
+import { RequestClient } from "../../../operations/origin.ts";
+import { LeaderLoss } from "../leader-loss.ts";
+import { keepAliveMethod } from "./lease-methods.ts";
 
 it("a keepalive stream reads no more requests while its client reads no responses", async () => {
   const keepAlive = (_: unknown, ids: readonly unknown[], done: (outcome: object) => void): void =>

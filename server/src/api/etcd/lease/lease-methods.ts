@@ -1,4 +1,4 @@
-import type { Written } from "@quorate/proto";
+import type { Written } from "#proto";
 import {
   Lease,
   type LeaseGrantResponse,
@@ -9,15 +9,15 @@ import {
   type LeaseRevokeResponse,
   type LeaseTimeToLiveResponse,
   LeaseTimeToLiveResponseSchema,
-} from "@quorate/proto/etcd";
-import { bounds } from "../../../bounds.js";
-import { operationCalls } from "../../../operations/calls.js";
-import { outcomeOf } from "../../../operations/errors.js";
-import type { KeptAlive } from "../../../operations/leases/keep-alive.js";
-import type { LeaseState } from "../../../operations/leases/lease-state.js";
-import type { LeasesPage } from "../../../operations/leases/leases-page.js";
-import type { Operations } from "../../../operations/operations.js";
-import type { Client } from "../../../operations/origin.js";
+} from "#proto/etcd";
+import { bounds } from "../../../bounds.ts";
+import { operationCalls } from "../../../operations/calls.ts";
+import { outcomeOf } from "../../../operations/errors.ts";
+import type { KeptAlive } from "../../../operations/leases/keep-alive.ts";
+import type { LeaseState } from "../../../operations/leases/lease-state.ts";
+import type { LeasesPage } from "../../../operations/leases/leases-page.ts";
+import type { Operations } from "../../../operations/operations.ts";
+import type { Client } from "../../../operations/origin.ts";
 import {
   type DoneResult,
   type GrantResult,
@@ -25,14 +25,14 @@ import {
   type LeaseId,
   leaseIdField,
   leaseIdOf,
-} from "../../../state-machine/index.js";
-import { apiBounds } from "../../bounds.js";
-import { Outflow } from "../../grpc/outflow.js";
-import { type EtcdError, etcdError } from "../errors.js";
-import type { Headers } from "../header.js";
-import { keyToEtcd } from "../keys.js";
-import type { LeaderLoss } from "../leader-loss.js";
-import { originOf, TTL_MAX } from "../limits.js";
+} from "../../../state-machine/index.ts";
+import { apiBounds } from "../../bounds.ts";
+import { Outflow } from "../../grpc/outflow.ts";
+import { type EtcdError, etcdError } from "../errors.ts";
+import type { Headers } from "../header.ts";
+import { keyToEtcd } from "../keys.ts";
+import type { LeaderLoss } from "../leader-loss.ts";
+import { originOf, TTL_MAX } from "../limits.ts";
 import {
   type EtcdStream,
   type StreamHandler,
@@ -40,11 +40,11 @@ import {
   streaming,
   type UnaryMethod,
   unary,
-} from "../method.js";
-import { numberOf } from "../numbers.js";
-import { type LongResponse, responseWith } from "../responses/long-response.js";
-import { toEtcdError } from "../serving.js";
-import { translated } from "../translated.js";
+} from "../method.ts";
+import { numberOf } from "../numbers.ts";
+import { type LongResponse, responseWith } from "../responses/long-response.ts";
+import { toEtcdError } from "../serving.ts";
+import { translated } from "../translated.ts";
 
 const secondsOf = (ms: number): number => Math.floor(ms / 1_000);
 

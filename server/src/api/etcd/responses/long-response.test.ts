@@ -1,12 +1,12 @@
 import { create, equals, fromBinary, fromJson, type JsonValue, type Message } from "@bufbuild/protobuf";
-import type { Written } from "@quorate/proto";
-import { RequestOpSchema, TxnRequestSchema, TxnResponseSchema } from "@quorate/proto/etcd";
 import { expect, it } from "vitest";
-import type { Entry, Steps, TxnResult } from "../../../state-machine/index.js";
-import { buildTxnResponse } from "../kv/transactions.js";
-import { LongResponse } from "./long-response.js";
-import { emitJson, emitProtobuf, encodeResponse } from "./long-writing.js";
-import { sortInSteps } from "./sorting.js";
+import type { Written } from "#proto";
+import { RequestOpSchema, TxnRequestSchema, TxnResponseSchema } from "#proto/etcd";
+import type { Entry, Steps, TxnResult } from "../../../state-machine/index.ts";
+import { buildTxnResponse } from "../kv/transactions.ts";
+import { LongResponse } from "./long-response.ts";
+import { emitJson, emitProtobuf, encodeResponse } from "./long-writing.ts";
+import { sortInSteps } from "./sorting.ts";
 
 const header = {
   $typeName: "etcdserverpb.ResponseHeader",

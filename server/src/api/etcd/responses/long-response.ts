@@ -1,6 +1,6 @@
 import type { DescMessage, Message } from "@bufbuild/protobuf";
-import type { Written } from "@quorate/proto";
-import { apiBounds } from "../../bounds.js";
+import type { Written } from "#proto";
+import { apiBounds } from "../../bounds.ts";
 
 // etcd's responses have no size limit: a range may have a million keys. A response that would block the event
 // loop is built and encoded in slices, one per iteration.

@@ -1,10 +1,10 @@
 import { create, type DescMessage, type Message } from "@bufbuild/protobuf";
-import type { Written } from "@quorate/proto";
-import { etcdCodecOf } from "@quorate/proto/etcd";
-import type { Steps } from "../../../state-machine/index.js";
-import { fieldPrefix, lengthOf } from "../../grpc/encoded-message.js";
-import { responseJson } from "../gateway/json.js";
-import type { LongResponse, Slice } from "./long-response.js";
+import type { Written } from "#proto";
+import { etcdCodecOf } from "#proto/etcd";
+import type { Steps } from "../../../state-machine/index.ts";
+import { fieldPrefix, lengthOf } from "../../grpc/encoded-message.ts";
+import { responseJson } from "../gateway/json.ts";
+import type { LongResponse, Slice } from "./long-response.ts";
 
 /** Number of bytes copied per step, which takes about a millisecond. */
 const COPIED_BYTES = 4_194_304;

@@ -1,5 +1,5 @@
-import { apiBounds } from "../../bounds.js";
-import { responseTooLarge } from "../errors.js";
+import { apiBounds } from "../../bounds.ts";
+import { responseTooLarge } from "../errors.ts";
 
 /** @throws EtcdError if a message of `length` bytes is too large for any gRPC client. */
 export function checkMessageLength(length: number): void {

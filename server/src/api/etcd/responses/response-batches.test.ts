@@ -1,7 +1,7 @@
 import { Client, credentials, Server, ServerCredentials, type ServerWritableStream } from "@grpc/grpc-js";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { EncodedMessage } from "../../grpc/encoded-message.js";
-import { batchInterceptor, type ResponseBatch, ResponseBatches } from "./response-batches.js";
+import { EncodedMessage } from "../../grpc/encoded-message.ts";
+import { batchInterceptor, type ResponseBatch, ResponseBatches } from "./response-batches.ts";
 
 const textOf = (bytes: Buffer): string => bytes.toString();
 const bytesOf = (text: string): Buffer => Buffer.from(text);

@@ -1,5 +1,5 @@
 import { ServerInterceptingCall, type ServerInterceptor } from "@grpc/grpc-js";
-import { EncodedMessage } from "../../grpc/encoded-message.js";
+import { EncodedMessage } from "../../grpc/encoded-message.ts";
 
 // gRPC sends a stream message only after the previous write completes, which costs one event-loop iteration
 // and one system call each. A change that matches a thousand watches of a stream produces a thousand

@@ -1,4 +1,4 @@
-import type { Steps } from "../../../state-machine/index.js";
+import type { Steps } from "../../../state-machine/index.ts";
 
 /** Number of items sorted or merged per step, which takes about a millisecond. */
 const STEP_ITEMS = 4_096;

@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
-import { bounds } from "../../../bounds.js";
-import { nodeBounds } from "../../../node/bounds.js";
-import { nextTurn } from "../../../node/next-turn.js";
-import { del, put } from "../../../state-machine/machine.test-support.js";
-import { watchedStore } from "./watch-stream.test-support.js";
+import { bounds } from "../../../bounds.ts";
+import { nodeBounds } from "../../../node/bounds.ts";
+import { nextTurn } from "../../../node/next-turn.ts";
+import { del, put } from "../../../state-machine/machine.test-support.ts";
+import { watchedStore } from "./watch-stream.test-support.ts";
 
 /** More changes than one part of a revision has. */
 const KEYS = nodeBounds.watchReplyChangesMax + 10;

@@ -1,7 +1,7 @@
-import { bounds } from "../../../bounds.js";
-import type { Limiter } from "../../../operations/limits/limiters.js";
-import type { Reservation } from "../../../operations/limits/response-memory.js";
-import type { SharedList } from "../../grpc/shared-encodings.js";
+import { bounds } from "../../../bounds.ts";
+import type { Limiter } from "../../../operations/limits/limiters.ts";
+import type { Reservation } from "../../../operations/limits/response-memory.ts";
+import type { SharedList } from "../../grpc/shared-encodings.ts";
 
 /**
  * A large revision for a client that does not accept fragments. It arrives in parts, and is sent in one

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { eventuallyPasses } from "../../../../../test/eventually.js";
-import { del, put } from "../../../state-machine/machine.test-support.js";
-import { type Sent, watchedStore } from "./watch-stream.test-support.js";
+import { eventuallyPasses } from "../../../../../test/eventually.ts";
+import { del, put } from "../../../state-machine/machine.test-support.ts";
+import { type Sent, watchedStore } from "./watch-stream.test-support.ts";
 
 const KEYS = 5_000;
 

@@ -1,10 +1,10 @@
 import { setImmediate as nextIteration } from "node:timers/promises";
 import { expect, it } from "vitest";
-import { bounds } from "../../../bounds.js";
-import { SWEPT_WATCHES_MAX } from "../../../node/watches/sweeps.js";
-import { put } from "../../../state-machine/machine.test-support.js";
-import { apiBounds } from "../../bounds.js";
-import { watchedStore } from "./watch-stream.test-support.js";
+import { bounds } from "../../../bounds.ts";
+import { SWEPT_WATCHES_MAX } from "../../../node/watches/sweeps.ts";
+import { put } from "../../../state-machine/machine.test-support.ts";
+import { apiBounds } from "../../bounds.ts";
+import { watchedStore } from "./watch-stream.test-support.ts";
 
 const endings = {
   close: ({ stream }) => stream.closed(),

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import type { Written } from "@quorate/proto";
+import type { Written } from "#proto";
 import {
   type Event,
   Event_EventType as EventType,
@@ -7,13 +7,13 @@ import {
   type ResponseHeader,
   type WatchResponse,
   WatchResponseSchema,
-} from "@quorate/proto/etcd";
-import type { Change } from "../../../state-machine/index.js";
-import { EncodedMessage } from "../../grpc/encoded-message.js";
-import type { EventFormat } from "../../grpc/shared-encodings.js";
-import { responseJson } from "../gateway/json.js";
-import { keyToEtcd } from "../keys.js";
-import { toKeyValue } from "../kv/key-value.js";
+} from "#proto/etcd";
+import type { Change } from "../../../state-machine/index.ts";
+import { EncodedMessage } from "../../grpc/encoded-message.ts";
+import type { EventFormat } from "../../grpc/shared-encodings.ts";
+import { responseJson } from "../gateway/json.ts";
+import { keyToEtcd } from "../keys.ts";
+import { toKeyValue } from "../kv/key-value.ts";
 
 /** The watch ID of a response that belongs to no watch, or to all watches of the stream. */
 export const NO_WATCH = -1n;

@@ -1,6 +1,6 @@
-import { WatchCreateRequest_FilterType as Filter, type WatchCreateRequest } from "@quorate/proto/etcd";
-import type { WatchSpec } from "../../../node/watches/watch.js";
-import { endFromEtcd, keyFromEtcd } from "../keys.js";
+import { WatchCreateRequest_FilterType as Filter, type WatchCreateRequest } from "#proto/etcd";
+import type { WatchSpec } from "../../../node/watches/watch.ts";
+import { endFromEtcd, keyFromEtcd } from "../keys.ts";
 
 /** The key, or range start, of a watch whose key is empty. */
 const SMALLEST = Uint8Array.of(0);

@@ -1,22 +1,17 @@
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
-import type { Written } from "@quorate/proto";
-import {
-  etcdCodecOf,
-  WatchRequestSchema,
-  type WatchResponse,
-  WatchResponseSchema,
-} from "@quorate/proto/etcd";
-import { WatchHub } from "../../../node/watches/watch-hub.js";
-import { type Limiter, Limiters } from "../../../operations/limits/limiters.js";
-import { LoadSource } from "../../../operations/load-source.js";
-import { partialNode } from "../../../operations/node.test-support.js";
-import { Operations } from "../../../operations/operations.js";
-import { type Change, type CommandBody, finish } from "../../../state-machine/index.js";
-import { TestMachine } from "../../../state-machine/machine.test-support.js";
-import { EncodedMessage } from "../../grpc/encoded-message.js";
-import type { SharedEncodings } from "../../grpc/shared-encodings.js";
-import { Headers } from "../header.js";
-import { EtcdWatchStream, type WatchStreamParts } from "./watch-stream.js";
+import type { Written } from "#proto";
+import { etcdCodecOf, WatchRequestSchema, type WatchResponse, WatchResponseSchema } from "#proto/etcd";
+import { WatchHub } from "../../../node/watches/watch-hub.ts";
+import { type Limiter, Limiters } from "../../../operations/limits/limiters.ts";
+import { LoadSource } from "../../../operations/load-source.ts";
+import { partialNode } from "../../../operations/node.test-support.ts";
+import { Operations } from "../../../operations/operations.ts";
+import { type Change, type CommandBody, finish } from "../../../state-machine/index.ts";
+import { TestMachine } from "../../../state-machine/machine.test-support.ts";
+import { EncodedMessage } from "../../grpc/encoded-message.ts";
+import type { SharedEncodings } from "../../grpc/shared-encodings.ts";
+import { Headers } from "../header.ts";
+import { EtcdWatchStream, type WatchStreamParts } from "./watch-stream.ts";
 
 /** A response without its events. */
 export type Sent = Pick<Written<WatchResponse>, "watchId" | "fragment" | "canceled" | "created"> & {

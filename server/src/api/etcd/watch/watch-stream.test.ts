@@ -1,18 +1,18 @@
 import { create } from "@bufbuild/protobuf";
-import type { Written } from "@quorate/proto";
-import { WatchCreateRequestSchema, type WatchRequest, type WatchResponse } from "@quorate/proto/etcd";
 import { expect, it } from "vitest";
-import { eventuallyPasses } from "../../../../../test/eventually.js";
-import { Sweeps } from "../../../node/watches/sweeps.js";
-import type { WatchSink, WatchSpec } from "../../../node/watches/watch.js";
-import { unlimited } from "../../../operations/limits/limiters.js";
-import { LoadSource } from "../../../operations/load-source.js";
-import { type OperatedNode, Operations } from "../../../operations/operations.js";
-import type { WatchAccess } from "../../../operations/watches/watch-access.js";
-import type { Change } from "../../../state-machine/index.js";
-import { Headers } from "../header.js";
-import { EtcdWatchStream } from "./watch-stream.js";
-import { decoded } from "./watch-stream.test-support.js";
+import type { Written } from "#proto";
+import { WatchCreateRequestSchema, type WatchRequest, type WatchResponse } from "#proto/etcd";
+import { eventuallyPasses } from "../../../../../test/eventually.ts";
+import { Sweeps } from "../../../node/watches/sweeps.ts";
+import type { WatchSink, WatchSpec } from "../../../node/watches/watch.ts";
+import { unlimited } from "../../../operations/limits/limiters.ts";
+import { LoadSource } from "../../../operations/load-source.ts";
+import { type OperatedNode, Operations } from "../../../operations/operations.ts";
+import type { WatchAccess } from "../../../operations/watches/watch-access.ts";
+import type { Change } from "../../../state-machine/index.ts";
+import { Headers } from "../header.ts";
+import { decoded } from "./watch-stream.test-support.ts";
+import { EtcdWatchStream } from "./watch-stream.ts";
 
 const megabyte = "x".repeat(1_048_576);
 

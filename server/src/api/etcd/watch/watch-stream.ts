@@ -1,27 +1,27 @@
-import type { Written } from "@quorate/proto";
-import type { WatchCreateRequest, WatchRequest, WatchResponse } from "@quorate/proto/etcd";
-import { bounds } from "../../../bounds.js";
-import type { WatchSpec } from "../../../node/watches/watch.js";
-import { enabledMeanwhile } from "../../../operations/auth/callers.js";
-import type { Problem } from "../../../operations/errors.js";
-import type { Operations } from "../../../operations/operations.js";
+import type { Written } from "#proto";
+import type { WatchCreateRequest, WatchRequest, WatchResponse } from "#proto/etcd";
+import { bounds } from "../../../bounds.ts";
+import type { WatchSpec } from "../../../node/watches/watch.ts";
+import { enabledMeanwhile } from "../../../operations/auth/callers.ts";
+import type { Problem } from "../../../operations/errors.ts";
+import type { Operations } from "../../../operations/operations.ts";
 import type {
   ClientWatch,
   ClientWatches,
   ClientWatchSink,
   WatchStream,
-} from "../../../operations/watches/client-watches.js";
-import type { WatchAccess } from "../../../operations/watches/watch-access.js";
-import type { Change } from "../../../state-machine/index.js";
-import { apiBounds } from "../../bounds.js";
-import type { EncodedMessage } from "../../grpc/encoded-message.js";
-import { Outflow, type ReplyMemory } from "../../grpc/outflow.js";
-import { bytesOfChange, type SharedEncodings, SharedList } from "../../grpc/shared-encodings.js";
-import { type EtcdError, etcdError, etcdErrorOf } from "../errors.js";
-import type { Headers } from "../header.js";
-import type { EtcdStream, StreamHandler } from "../method.js";
-import { numberOf } from "../numbers.js";
-import { CollectedRevision } from "./collected-revision.js";
+} from "../../../operations/watches/client-watches.ts";
+import type { WatchAccess } from "../../../operations/watches/watch-access.ts";
+import type { Change } from "../../../state-machine/index.ts";
+import { apiBounds } from "../../bounds.ts";
+import type { EncodedMessage } from "../../grpc/encoded-message.ts";
+import { Outflow, type ReplyMemory } from "../../grpc/outflow.ts";
+import { bytesOfChange, type SharedEncodings, SharedList } from "../../grpc/shared-encodings.ts";
+import { type EtcdError, etcdError, etcdErrorOf } from "../errors.ts";
+import type { Headers } from "../header.ts";
+import type { EtcdStream, StreamHandler } from "../method.ts";
+import { numberOf } from "../numbers.ts";
+import { CollectedRevision } from "./collected-revision.ts";
 import {
   jsonResponses,
   NO_WATCH,
@@ -30,8 +30,8 @@ import {
   toWatchResponse,
   type WatchResponseFields,
   withEvents,
-} from "./watch-responses.js";
-import { toSpec } from "./watch-specs.js";
+} from "./watch-responses.ts";
+import { toSpec } from "./watch-specs.ts";
 
 /** Bytes that a response takes besides its events. */
 const RESPONSE_BYTES = 64;

@@ -1,19 +1,19 @@
 import { create, type DescMessage, type MessageInitShape, type MessageShape } from "@bufbuild/protobuf";
-import { AuthService, grpcServiceDefinition } from "@quorate/proto";
-import { hashOf } from "../../../node/tokens/new-token.js";
-import type { Accounts } from "../../../operations/auth/accounts.js";
-import { type Caller, type Callers, nobody } from "../../../operations/auth/callers.js";
-import { ROOT } from "../../../operations/auth/first-administrator.js";
-import { checkedName } from "../../../operations/auth/names.js";
-import { placeOfPath } from "../../../operations/auth/rule-paths.js";
-import { outcomeOf, RequestError } from "../../../operations/errors.js";
-import type { StateReader } from "../../../operations/state-reader.js";
-import { scopeBelow, scopeOf } from "../../../state-machine/index.js";
-import type { ServiceServer } from "../../grpc/guarded-server.js";
-import { allBound } from "../history-binding.js";
-import { grpcHandlers, type MethodList, methodList, type UnaryCall } from "../method.js";
-import { revision, safeInteger } from "../requests.js";
-import { fromRole, rightOf, toRole, toRule, toToken, toUser } from "./rules.js";
+import { AuthService, grpcServiceDefinition } from "#proto";
+import { hashOf } from "../../../node/tokens/new-token.ts";
+import type { Accounts } from "../../../operations/auth/accounts.ts";
+import { type Caller, type Callers, nobody } from "../../../operations/auth/callers.ts";
+import { ROOT } from "../../../operations/auth/first-administrator.ts";
+import { checkedName } from "../../../operations/auth/names.ts";
+import { placeOfPath } from "../../../operations/auth/rule-paths.ts";
+import { outcomeOf, RequestError } from "../../../operations/errors.ts";
+import type { StateReader } from "../../../operations/state-reader.ts";
+import { scopeBelow, scopeOf } from "../../../state-machine/index.ts";
+import type { ServiceServer } from "../../grpc/guarded-server.ts";
+import { allBound } from "../history-binding.ts";
+import { grpcHandlers, type MethodList, methodList, type UnaryCall } from "../method.ts";
+import { revision, safeInteger } from "../requests.ts";
+import { fromRole, rightOf, toRole, toRule, toToken, toUser } from "./rules.ts";
 
 const calls = AuthService.method;
 

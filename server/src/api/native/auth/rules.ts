@@ -7,11 +7,11 @@ import {
   type TokenSchema,
   type UserSchema,
   Right as WireRight,
-} from "@quorate/proto";
-import type { Named } from "../../../operations/auth/auth-store.js";
-import { deniedPlaceOfPath, pathOfPlace, placeOfPath } from "../../../operations/auth/rule-paths.js";
-import { RequestError } from "../../../operations/errors.js";
-import type { Right, RoleRecord, Rule, TokenRecord } from "../../../state-machine/index.js";
+} from "#proto";
+import type { Named } from "../../../operations/auth/auth-store.ts";
+import { deniedPlaceOfPath, pathOfPlace, placeOfPath } from "../../../operations/auth/rule-paths.ts";
+import { RequestError } from "../../../operations/errors.ts";
+import type { Right, RoleRecord, Rule, TokenRecord } from "../../../state-machine/index.ts";
 
 const toWire: Readonly<Record<Right, WireRight>> = {
   list: WireRight.LIST,

@@ -1,5 +1,5 @@
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
-import type { ClusterService } from "@quorate/proto";
+import type { ClusterService } from "#proto";
 import {
   AddMemberResponseSchema,
   type MemberSchema,
@@ -8,12 +8,12 @@ import {
   ReplaceMemberResponseSchema,
   TransferLeadershipResponseSchema,
   UpdateMemberResponseSchema,
-} from "@quorate/proto";
-import type { AdministeredChange } from "../../../node/members/administration.js";
-import type { ClusterOperations } from "../../../operations/cluster-operations.js";
-import type { NodeInfo } from "../../../operations/node-info.js";
-import type { Methods, UnaryCall } from "../method.js";
-import { toMember } from "./member-response.js";
+} from "#proto";
+import type { AdministeredChange } from "../../../node/members/administration.ts";
+import type { ClusterOperations } from "../../../operations/cluster-operations.ts";
+import type { NodeInfo } from "../../../operations/node-info.ts";
+import type { Methods, UnaryCall } from "../method.ts";
+import { toMember } from "./member-response.ts";
 
 /** The calls that change the cluster's members and leader. */
 type AdministrationCalls = Methods<

@@ -2,7 +2,7 @@ import { mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { auditCall } from "./audit-call.js";
+import { auditCall } from "./audit-call.ts";
 
 let folder: string;
 let log: string;

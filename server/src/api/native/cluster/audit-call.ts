@@ -1,8 +1,8 @@
 import { create } from "@bufbuild/protobuf";
-import { type SearchAuditRequest, type SearchAuditResponse, SearchAuditResponseSchema } from "@quorate/proto";
-import { directoryKeyOf, keyOf } from "../../../operations/path.js";
-import { changeIn, linePatternOf } from "./audit-match.js";
-import { searchAuditLog } from "./audit-search.js";
+import { type SearchAuditRequest, type SearchAuditResponse, SearchAuditResponseSchema } from "#proto";
+import { directoryKeyOf, keyOf } from "../../../operations/path.ts";
+import { changeIn, linePatternOf } from "./audit-match.ts";
+import { searchAuditLog } from "./audit-search.ts";
 
 /** Searches the audit log in the file that `log` returns for the changes of a key or subtree. */
 export function auditCall(

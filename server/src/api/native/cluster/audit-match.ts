@@ -1,8 +1,8 @@
 import type { JsonObject, JsonValue } from "@bufbuild/protobuf";
-import { BYTE_KEYS } from "../../../operations/byte-keys.js";
-import { isOutcomeUnknown } from "../../../operations/errors.js";
-import { directoryKeyOf } from "../../../operations/path.js";
-import { type Key, subtreeEnd, subtreeStart } from "../../../state-machine/index.js";
+import { BYTE_KEYS } from "../../../operations/byte-keys.ts";
+import { isOutcomeUnknown } from "../../../operations/errors.ts";
+import { directoryKeyOf } from "../../../operations/path.ts";
+import { type Key, subtreeEnd, subtreeStart } from "../../../state-machine/index.ts";
 
 /** A key, or a key with its subtree. */
 export interface WantedKeys {

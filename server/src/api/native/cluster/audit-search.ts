@@ -1,7 +1,7 @@
 import { type FileHandle, open } from "node:fs/promises";
 import type { JsonObject } from "@bufbuild/protobuf";
-import { bounds } from "../../../bounds.js";
-import { RequestError } from "../../../operations/errors.js";
+import { bounds } from "../../../bounds.ts";
+import { RequestError } from "../../../operations/errors.ts";
 
 /** Maximum bytes per file read and per page. A full page takes tens of milliseconds, in several steps. */
 const STEP_BYTES = 262_144;

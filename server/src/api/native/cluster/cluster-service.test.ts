@@ -1,7 +1,7 @@
-import { ClusterService } from "@quorate/proto";
 import { expect, it, vi } from "vitest";
-import { RequestError } from "../../../operations/errors.js";
-import { addClusterService } from "./cluster-service.js";
+import { ClusterService } from "#proto";
+import { RequestError } from "../../../operations/errors.ts";
+import { addClusterService } from "./cluster-service.ts";
 
 it("a node without a quorum fails the pings that request a confirmation, unless it may hold them", async () => {
   const noQuorum = new RequestError("NO_QUORUM", "no leader");

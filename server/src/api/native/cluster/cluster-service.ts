@@ -15,16 +15,16 @@ import {
   StatusResponseSchema,
   SurveyResponseSchema,
   TimelineResponseSchema,
-} from "@quorate/proto";
-import type { PhysicalBackups } from "../../../backup/physical-backups.js";
-import { reportedTimeMs } from "../../../node/advanced-time.js";
-import type { Callers } from "../../../operations/auth/callers.js";
-import type { NodeInfo } from "../../../operations/node-info.js";
-import type { Operations } from "../../../operations/operations.js";
-import { timelineOf } from "../../../operations/revision-times.js";
-import type { StateView } from "../../../operations/state-reader.js";
-import type { ServiceServer } from "../../grpc/guarded-server.js";
-import { allBound, boundToHistory } from "../history-binding.js";
+} from "#proto";
+import type { PhysicalBackups } from "../../../backup/physical-backups.ts";
+import { reportedTimeMs } from "../../../node/advanced-time.ts";
+import type { Callers } from "../../../operations/auth/callers.ts";
+import type { NodeInfo } from "../../../operations/node-info.ts";
+import type { Operations } from "../../../operations/operations.ts";
+import { timelineOf } from "../../../operations/revision-times.ts";
+import type { StateView } from "../../../operations/state-reader.ts";
+import type { ServiceServer } from "../../grpc/guarded-server.ts";
+import { allBound, boundToHistory } from "../history-binding.ts";
 import {
   grpcHandler,
   grpcHandlers,
@@ -32,17 +32,17 @@ import {
   type MethodList,
   methodList,
   type UnaryCall,
-} from "../method.js";
-import { revision } from "../requests.js";
-import { administrationCalls } from "./administration-calls.js";
-import { auditCall } from "./audit-call.js";
-import { toImport } from "./import-request.js";
-import type { JoinMethod } from "./join-call.js";
-import { type LogLevelSetting, logLevelCall } from "./log-level-call.js";
-import type { MemberQuery } from "./member-query.js";
-import { toMember } from "./member-response.js";
-import { type Reported, reportCall } from "./report-call.js";
-import { snapshotCall } from "./snapshot-call.js";
+} from "../method.ts";
+import { revision } from "../requests.ts";
+import { administrationCalls } from "./administration-calls.ts";
+import { auditCall } from "./audit-call.ts";
+import { toImport } from "./import-request.ts";
+import type { JoinMethod } from "./join-call.ts";
+import { type LogLevelSetting, logLevelCall } from "./log-level-call.ts";
+import type { MemberQuery } from "./member-query.ts";
+import { toMember } from "./member-response.ts";
+import { type Reported, reportCall } from "./report-call.ts";
+import { snapshotCall } from "./snapshot-call.ts";
 
 /** What the cluster service needs besides the state of the node. */
 export interface ClusterIdentity {

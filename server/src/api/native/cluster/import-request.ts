@@ -1,7 +1,7 @@
-import type { ImportRequest } from "@quorate/proto";
-import { keyOf } from "../../../operations/path.js";
-import { type Import, leaseIdOf } from "../../../state-machine/index.js";
-import { revision, safeInteger } from "../requests.js";
+import type { ImportRequest } from "#proto";
+import { keyOf } from "../../../operations/path.ts";
+import { type Import, leaseIdOf } from "../../../state-machine/index.ts";
+import { revision, safeInteger } from "../requests.ts";
 
 /** @throws RequestError for an invalid path or number. */
 export function toImport(request: ImportRequest): Import {

@@ -1,12 +1,12 @@
 import { create } from "@bufbuild/protobuf";
-import { type InspectRequest, type InspectResponse, InspectResponseSchema } from "@quorate/proto";
-import type { NodeInfo } from "../../../operations/node-info.js";
-import type { StateReader } from "../../../operations/state-reader.js";
-import { apiBounds } from "../../bounds.js";
-import type { OpenSessions } from "../open-sessions.js";
-import { auditCall } from "./audit-call.js";
-import { type ClusterIdentity, statusOf } from "./cluster-service.js";
-import { reportOf } from "./report-call.js";
+import { type InspectRequest, type InspectResponse, InspectResponseSchema } from "#proto";
+import type { NodeInfo } from "../../../operations/node-info.ts";
+import type { StateReader } from "../../../operations/state-reader.ts";
+import { apiBounds } from "../../bounds.ts";
+import type { OpenSessions } from "../open-sessions.ts";
+import { auditCall } from "./audit-call.ts";
+import { type ClusterIdentity, statusOf } from "./cluster-service.ts";
+import { reportOf } from "./report-call.ts";
 
 /**
  * Creates the handler that reports this node's status to any member. The requesting member checks

@@ -1,11 +1,11 @@
 import { create } from "@bufbuild/protobuf";
-import { ClusterService, grpcServiceDefinition, JoinResponseSchema } from "@quorate/proto";
-import { RequestError } from "../../../operations/errors.js";
-import { type JoinedNode, join } from "../../../operations/join.js";
-import type { NodeInfo } from "../../../operations/node-info.js";
-import type { ServiceServer } from "../../grpc/guarded-server.js";
-import { grpcHandler, type Method } from "../method.js";
-import { toMember } from "./member-response.js";
+import { ClusterService, grpcServiceDefinition, JoinResponseSchema } from "#proto";
+import { RequestError } from "../../../operations/errors.ts";
+import { type JoinedNode, join } from "../../../operations/join.ts";
+import type { NodeInfo } from "../../../operations/node-info.ts";
+import type { ServiceServer } from "../../grpc/guarded-server.ts";
+import { grpcHandler, type Method } from "../method.ts";
+import { toMember } from "./member-response.ts";
 
 /** Serves `Join`. */
 export type JoinMethod = Method<typeof ClusterService.method.join>;

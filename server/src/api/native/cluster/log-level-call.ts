@@ -1,8 +1,8 @@
 import { create } from "@bufbuild/protobuf";
-import { type ClusterService, LogLevelResponseSchema } from "@quorate/proto";
-import { RequestError } from "../../../operations/errors.js";
-import { type LogLevel, logLevels } from "../../../options/server-options.js";
-import type { Method } from "../method.js";
+import { type ClusterService, LogLevelResponseSchema } from "#proto";
+import { RequestError } from "../../../operations/errors.ts";
+import { type LogLevel, logLevels } from "../../../options/server-options.ts";
+import type { Method } from "../method.ts";
 
 /** A node's minimum log level. */
 export interface LogLevelSetting {

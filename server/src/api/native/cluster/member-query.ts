@@ -1,7 +1,7 @@
 import { status as grpcStatus, type ServiceError } from "@grpc/grpc-js";
-import { connectionProblem, type InspectRequest, type InspectResponse, type Member } from "@quorate/proto";
-import { type Inspect, inspectPeer } from "../../../transport/inspect-call.js";
-import type { PeerLink } from "../../../transport/peer-link.js";
+import { connectionProblem, type InspectRequest, type InspectResponse, type Member } from "#proto";
+import { type Inspect, inspectPeer } from "../../../transport/inspect-call.ts";
+import type { PeerLink } from "../../../transport/peer-link.ts";
 
 /** Timeout for another node's response, in milliseconds. */
 const RESPONSE_MS = 1_500;

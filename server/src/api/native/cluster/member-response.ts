@@ -1,8 +1,8 @@
 import type { MessageInitShape } from "@bufbuild/protobuf";
-import type { MemberSchema } from "@quorate/proto";
-import type { KnownMember } from "../../../node/members/member-list.js";
-import { peerAddressOf } from "../../../operations/peer-address.js";
-import { LEADER_PRIORITY_USUAL } from "../../../options/server-options.js";
+import type { MemberSchema } from "#proto";
+import type { KnownMember } from "../../../node/members/member-list.ts";
+import { peerAddressOf } from "../../../operations/peer-address.ts";
+import { LEADER_PRIORITY_USUAL } from "../../../options/server-options.ts";
 
 /** Converts a member to its API message. */
 export function toMember(member: KnownMember, leader: number): MessageInitShape<typeof MemberSchema> {

@@ -1,22 +1,17 @@
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
-import type { LoadCounts } from "@quorate/common/load-counts";
-import type { CertificateReport, ClusterService, ConfigurationWarning } from "@quorate/proto";
-import {
-  type DurationsReportSchema,
-  type LoadReport,
-  LoadReportSchema,
-  ReportResponseSchema,
-} from "@quorate/proto";
-import { bounds } from "../../../bounds.js";
-import type { BackupReport } from "../../../node/backup-report.js";
-import { type Durations, durationBoundsMs } from "../../../node/durations.js";
-import { retainedBytesMax } from "../../../operations/limits/retained-results.js";
-import type { NodeInfo } from "../../../operations/node-info.js";
-import type { LoadMeter } from "../../../operations/observers/load-meter.js";
-import type { StateReader, StateView } from "../../../operations/state-reader.js";
-import type { ServerOptions } from "../../../options/server-options.js";
-import { leaseBounds } from "../../../state-machine/index.js";
-import type { Method } from "../method.js";
+import type { LoadCounts } from "#common/load-counts";
+import type { CertificateReport, ClusterService, ConfigurationWarning } from "#proto";
+import { type DurationsReportSchema, type LoadReport, LoadReportSchema, ReportResponseSchema } from "#proto";
+import { bounds } from "../../../bounds.ts";
+import type { BackupReport } from "../../../node/backup-report.ts";
+import { type Durations, durationBoundsMs } from "../../../node/durations.ts";
+import { retainedBytesMax } from "../../../operations/limits/retained-results.ts";
+import type { NodeInfo } from "../../../operations/node-info.ts";
+import type { LoadMeter } from "../../../operations/observers/load-meter.ts";
+import type { StateReader, StateView } from "../../../operations/state-reader.ts";
+import type { ServerOptions } from "../../../options/server-options.ts";
+import { leaseBounds } from "../../../state-machine/index.ts";
+import type { Method } from "../method.ts";
 
 /** The data sources from which a node's report is built. */
 export interface Reported {

@@ -1,10 +1,10 @@
 import { Writable } from "node:stream";
 import { Metadata, status } from "@grpc/grpc-js";
-import type { SaveSnapshotResponse } from "@quorate/proto";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { bounds } from "../../../bounds.js";
-import type { History } from "../history-binding.js";
-import { snapshotCall } from "./snapshot-call.js";
+import type { SaveSnapshotResponse } from "#proto";
+import { bounds } from "../../../bounds.ts";
+import type { History } from "../history-binding.ts";
+import { snapshotCall } from "./snapshot-call.ts";
 
 const PIECES = 3;
 

@@ -1,11 +1,11 @@
 import { Metadata, type ServerWritableStream } from "@grpc/grpc-js";
-import type { SaveSnapshotRequest, SaveSnapshotResponse } from "@quorate/proto";
-import type { BackupReceiver, PhysicalBackups } from "../../../backup/physical-backups.js";
-import { cancelled, problemOf, type RequestError } from "../../../operations/errors.js";
-import { apiBounds } from "../../bounds.js";
-import { callerOf } from "../../grpc/guarded-server.js";
-import { toGrpcError } from "../errors.js";
-import { expectedBy, HISTORY_HEADER, type History, problemOfHistory } from "../history-binding.js";
+import type { SaveSnapshotRequest, SaveSnapshotResponse } from "#proto";
+import type { BackupReceiver, PhysicalBackups } from "../../../backup/physical-backups.ts";
+import { cancelled, problemOf, type RequestError } from "../../../operations/errors.ts";
+import { apiBounds } from "../../bounds.ts";
+import { callerOf } from "../../grpc/guarded-server.ts";
+import { toGrpcError } from "../errors.ts";
+import { expectedBy, HISTORY_HEADER, type History, problemOfHistory } from "../history-binding.ts";
 
 type Call = ServerWritableStream<SaveSnapshotRequest, SaveSnapshotResponse>;
 

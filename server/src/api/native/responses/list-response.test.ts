@@ -1,9 +1,9 @@
-import { codecOf, ListResponseSchema } from "@quorate/proto";
 import { expect, it } from "vitest";
-import { listRange } from "../../../operations/ranges.js";
-import { put, TestMachine } from "../../../state-machine/machine.test-support.js";
-import { toCachedListResponse } from "./list-response.js";
-import { responseBytes } from "./response-bytes.js";
+import { codecOf, ListResponseSchema } from "#proto";
+import { listRange } from "../../../operations/ranges.ts";
+import { put, TestMachine } from "../../../state-machine/machine.test-support.ts";
+import { toCachedListResponse } from "./list-response.ts";
+import { responseBytes } from "./response-bytes.ts";
 
 const wire = codecOf(ListResponseSchema);
 

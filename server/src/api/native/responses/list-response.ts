@@ -1,7 +1,7 @@
-import { codecOf, type ListResponse, ListResponseSchema, type Written } from "@quorate/proto";
-import { ResponseBudget } from "../../../operations/reads/response-budget.js";
-import type { RangeResult } from "../../../state-machine/index.js";
-import { type KeyTimes, toListResponse } from "./responses.js";
+import { codecOf, type ListResponse, ListResponseSchema, type Written } from "#proto";
+import { ResponseBudget } from "../../../operations/reads/response-budget.ts";
+import type { RangeResult } from "../../../state-machine/index.ts";
+import { type KeyTimes, toListResponse } from "./responses.ts";
 
 /** The encoded nodes of a list response. */
 interface WrittenNodes {

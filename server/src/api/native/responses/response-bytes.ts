@@ -5,10 +5,10 @@ import type {
   TxnResponse,
   Entry as WireEntry,
   Written,
-} from "@quorate/proto";
-import { ENTRY_OVERHEAD_BYTES } from "../../../operations/reads/response-budget.js";
-import { keptBytes } from "./list-response.js";
-import type { OpResponse } from "./responses.js";
+} from "#proto";
+import { ENTRY_OVERHEAD_BYTES } from "../../../operations/reads/response-budget.ts";
+import { keptBytes } from "./list-response.ts";
+import type { OpResponse } from "./responses.ts";
 
 /** The fixed overhead of each result or reply, in bytes: its numbers, tags and lengths. */
 export const REPLY_OVERHEAD_BYTES = 64;

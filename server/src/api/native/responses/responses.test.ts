@@ -1,11 +1,11 @@
-import { codecOf, TxnResponseSchema } from "@quorate/proto";
 import { describe, expect, it } from "vitest";
-import { bounds } from "../../../bounds.js";
-import { ResponseBudget } from "../../../operations/reads/response-budget.js";
-import type { TxnOperation } from "../../../state-machine/index.js";
-import { del, put, range, TestMachine, txn } from "../../../state-machine/machine.test-support.js";
-import { responseBytes } from "./response-bytes.js";
-import { toDeleteResponse, toTxnResponse } from "./responses.js";
+import { codecOf, TxnResponseSchema } from "#proto";
+import { bounds } from "../../../bounds.ts";
+import { ResponseBudget } from "../../../operations/reads/response-budget.ts";
+import type { TxnOperation } from "../../../state-machine/index.ts";
+import { del, put, range, TestMachine, txn } from "../../../state-machine/machine.test-support.ts";
+import { responseBytes } from "./response-bytes.ts";
+import { toDeleteResponse, toTxnResponse } from "./responses.ts";
 
 const MIB = 1_048_576;
 const wire = codecOf(TxnResponseSchema);

@@ -13,16 +13,16 @@ import type {
   Entry as WireEntry,
   Node as WireNode,
   Written,
-} from "@quorate/proto";
-import { clientToMessage } from "../../../codec/client-codec.js";
-import { RequestError } from "../../../operations/errors.js";
-import type { KeptAlive } from "../../../operations/leases/keep-alive.js";
-import type { LeaseState } from "../../../operations/leases/lease-state.js";
-import type { Mutation } from "../../../operations/operation-request.js";
-import type { Operations } from "../../../operations/operations.js";
-import { pathOf } from "../../../operations/path.js";
-import { bytesOf } from "../../../operations/reads/bounded-read.js";
-import { ENTRY_OVERHEAD_BYTES, ResponseBudget } from "../../../operations/reads/response-budget.js";
+} from "#proto";
+import { clientToMessage } from "../../../codec/client-codec.ts";
+import { RequestError } from "../../../operations/errors.ts";
+import type { KeptAlive } from "../../../operations/leases/keep-alive.ts";
+import type { LeaseState } from "../../../operations/leases/lease-state.ts";
+import type { Mutation } from "../../../operations/operation-request.ts";
+import type { Operations } from "../../../operations/operations.ts";
+import { pathOf } from "../../../operations/path.ts";
+import { bytesOf } from "../../../operations/reads/bounded-read.ts";
+import { ENTRY_OVERHEAD_BYTES, ResponseBudget } from "../../../operations/reads/response-budget.ts";
 import {
   type DeleteResult,
   type DoneResult,
@@ -39,7 +39,7 @@ import {
   type TxnOperation,
   type TxnResult,
   type Value,
-} from "../../../state-machine/index.js";
+} from "../../../state-machine/index.ts";
 
 /**
  * Converts results to responses. Messages are written as literals: `create` would double the cost of the hot

@@ -1,12 +1,12 @@
 import { fromBinary } from "@bufbuild/protobuf";
-import { WatchReplySchema } from "@quorate/proto";
 import { expect, it, vi } from "vitest";
-import { operationBounds } from "../../../operations/bounds.js";
-import { UnsentBytes } from "../../../operations/limits/unsent-bytes.js";
-import { keyRange } from "../../../operations/ranges.js";
-import { put, TestMachine } from "../../../state-machine/machine.test-support.js";
-import { Outflow } from "../../grpc/outflow.js";
-import { WatchOutflow } from "./watch-outflow.js";
+import { WatchReplySchema } from "#proto";
+import { operationBounds } from "../../../operations/bounds.ts";
+import { UnsentBytes } from "../../../operations/limits/unsent-bytes.ts";
+import { keyRange } from "../../../operations/ranges.ts";
+import { put, TestMachine } from "../../../state-machine/machine.test-support.ts";
+import { Outflow } from "../../grpc/outflow.ts";
+import { WatchOutflow } from "./watch-outflow.ts";
 
 it("watches share a page of many initial entries only on a busy node, and in a few parts", () => {
   const state = new TestMachine();

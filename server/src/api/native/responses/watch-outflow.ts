@@ -5,19 +5,19 @@ import {
   type WatchReply,
   WatchReplySchema,
   type Written,
-} from "@quorate/proto";
-import { bounds } from "../../../bounds.js";
-import type { Entry } from "../../../state-machine/index.js";
-import { EncodedMessage, fieldPrefix } from "../../grpc/encoded-message.js";
-import type { Outflow } from "../../grpc/outflow.js";
+} from "#proto";
+import { bounds } from "../../../bounds.ts";
+import type { Entry } from "../../../state-machine/index.ts";
+import { EncodedMessage, fieldPrefix } from "../../grpc/encoded-message.ts";
+import type { Outflow } from "../../grpc/outflow.ts";
 import {
   bytesOfChange,
   type EventFormat,
   type SharedEncodings,
   SharedList,
-} from "../../grpc/shared-encodings.js";
-import type { History } from "../history-binding.js";
-import { areSame, replyBytes, type SeenChanges, toEvents, toInitial } from "./watch-replies.js";
+} from "../../grpc/shared-encodings.ts";
+import type { History } from "../history-binding.ts";
+import { areSame, replyBytes, type SeenChanges, toEvents, toInitial } from "./watch-replies.ts";
 
 const encodeReply = codecOf(WatchReplySchema).encode;
 const encodeEvents = codecOf(WatchEventsSchema).encode;

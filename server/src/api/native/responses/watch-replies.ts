@@ -5,11 +5,11 @@ import {
   type WatchInitial,
   type WatchReply,
   type Written,
-} from "@quorate/proto";
-import { pathOf } from "../../../operations/path.js";
-import type { Change, Entry } from "../../../state-machine/index.js";
-import { entryBytes, REPLY_OVERHEAD_BYTES } from "./response-bytes.js";
-import { toEntry } from "./responses.js";
+} from "#proto";
+import { pathOf } from "../../../operations/path.ts";
+import type { Change, Entry } from "../../../state-machine/index.ts";
+import { entryBytes, REPLY_OVERHEAD_BYTES } from "./response-bytes.ts";
+import { toEntry } from "./responses.ts";
 
 /** Changes as a watch sees them. */
 export interface SeenChanges {

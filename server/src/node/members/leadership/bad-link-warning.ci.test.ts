@@ -1,9 +1,9 @@
 import { create } from "@bufbuild/protobuf";
-import { PeerMessageSchema } from "@quorate/proto";
 import { pino } from "pino";
 import { expect, it } from "vitest";
-import { BadLinkWarning } from "./bad-link-warning.js";
-import { LinkSurvey } from "./link-survey.js";
+import { PeerMessageSchema } from "#proto";
+import { BadLinkWarning } from "./bad-link-warning.ts";
+import { LinkSurvey } from "./link-survey.ts";
 
 const TICK_MS = 25;
 const RETRANSMIT_MS = 230;

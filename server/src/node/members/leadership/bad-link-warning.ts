@@ -1,7 +1,7 @@
 import type { Logger } from "pino";
-import type { Raft } from "../../../raft/index.js";
-import type { Part } from "../../part.js";
-import { BAD_SCORE_MIN, GOOD_SCORE_MAX, type LinkSurvey } from "./link-survey.js";
+import type { Raft } from "../../../raft/index.ts";
+import type { Part } from "../../part.ts";
+import { BAD_SCORE_MIN, GOOD_SCORE_MAX, type LinkSurvey } from "./link-survey.ts";
 
 /** A commit is slow if it takes this many election timeouts. */
 const SLOW_TIMEOUTS = 0.25;

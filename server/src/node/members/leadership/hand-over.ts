@@ -1,8 +1,8 @@
 import type { Logger } from "pino";
-import type { Raft } from "../../../raft/index.js";
-import type { MemberList } from "../member-list.js";
-import type { LeaderTracker } from "./leader-tracker.js";
-import { successorOf } from "./successor.js";
+import type { Raft } from "../../../raft/index.ts";
+import type { MemberList } from "../member-list.ts";
+import type { LeaderTracker } from "./leader-tracker.ts";
+import { successorOf } from "./successor.ts";
 
 /** The dependencies of `handOver`. */
 export interface HandOverParts {

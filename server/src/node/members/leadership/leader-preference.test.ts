@@ -1,8 +1,8 @@
 import { pino } from "pino";
 import { beforeEach, describe, expect, it } from "vitest";
-import type { FollowerStatus } from "../../../raft/index.js";
-import { nodeBounds } from "../../bounds.js";
-import { LeaderPreference } from "./leader-preference.js";
+import type { FollowerStatus } from "../../../raft/index.ts";
+import { nodeBounds } from "../../bounds.ts";
+import { LeaderPreference } from "./leader-preference.ts";
 
 const SELF = 1;
 const FIT_MS = nodeBounds.steadyMs;

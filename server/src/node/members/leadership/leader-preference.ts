@@ -1,11 +1,11 @@
 import type { Logger } from "pino";
-import type { Raft } from "../../../raft/index.js";
-import { nodeBounds } from "../../bounds.js";
-import type { Part } from "../../part.js";
-import type { MemberList } from "../member-list.js";
-import { SteadyMembers } from "../steady-members.js";
-import { GOOD_SCORE_MAX, type LinkSurvey } from "./link-survey.js";
-import { successorOf } from "./successor.js";
+import type { Raft } from "../../../raft/index.ts";
+import { nodeBounds } from "../../bounds.ts";
+import type { Part } from "../../part.ts";
+import type { MemberList } from "../member-list.ts";
+import { SteadyMembers } from "../steady-members.ts";
+import { GOOD_SCORE_MAX, type LinkSurvey } from "./link-survey.ts";
+import { successorOf } from "./successor.ts";
 
 /** Dependencies of {@link LeaderPreference}. */
 export interface LeaderPreferenceParts {

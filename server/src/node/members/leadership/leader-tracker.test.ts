@@ -1,7 +1,7 @@
 import { pino } from "pino";
 import { expect, it, vi } from "vitest";
-import { Network } from "../../../raft/network.test-support.js";
-import { LeaderTracker } from "./leader-tracker.js";
+import { Network } from "../../../raft/network.test-support.ts";
+import { LeaderTracker } from "./leader-tracker.ts";
 
 it("logs the start and end of a follower's disk stall, and neither as a change of leader", () => {
   const network = new Network(3);

@@ -1,8 +1,8 @@
 import type { Logger } from "pino";
-import type { ElectionCause, Raft } from "../../../raft/index.js";
-import { filesLost } from "../../failure.js";
-import type { Part } from "../../part.js";
-import type { MemberList } from "../member-list.js";
+import type { ElectionCause, Raft } from "../../../raft/index.ts";
+import { filesLost } from "../../failure.ts";
+import type { Part } from "../../part.ts";
+import type { MemberList } from "../member-list.ts";
 
 /** Dependencies of {@link LeaderTracker}. */
 export interface LeaderTrackerParts {

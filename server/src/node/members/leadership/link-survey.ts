@@ -1,8 +1,8 @@
-import type { PeerMessage } from "@quorate/proto";
-import type { Raft } from "../../../raft/index.js";
-import type { Part } from "../../part.js";
-import type { PeerOutbox } from "../../peer-outbox.js";
-import { LinkSamples } from "./link-samples.js";
+import type { PeerMessage } from "#proto";
+import type { Raft } from "../../../raft/index.ts";
+import type { Part } from "../../part.ts";
+import type { PeerOutbox } from "../../peer-outbox.ts";
+import { LinkSamples } from "./link-samples.ts";
 
 /** Milliseconds between two probes of a link. */
 const PROBE_INTERVAL_MS = 100;

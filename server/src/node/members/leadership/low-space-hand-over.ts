@@ -1,9 +1,9 @@
 import type { Logger } from "pino";
-import type { Raft } from "../../../raft/index.js";
-import { nodeBounds } from "../../bounds.js";
-import type { Part } from "../../part.js";
-import type { MemberList } from "../member-list.js";
-import { successorOf } from "./successor.js";
+import type { Raft } from "../../../raft/index.ts";
+import { nodeBounds } from "../../bounds.ts";
+import type { Part } from "../../part.ts";
+import type { MemberList } from "../member-list.ts";
+import { successorOf } from "./successor.ts";
 
 /** Dependencies of {@link LowSpaceHandOver}. */
 export interface LowSpaceHandOverParts {

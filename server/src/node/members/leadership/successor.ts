@@ -1,4 +1,4 @@
-import type { FollowerStatus, Raft } from "../../../raft/index.js";
+import type { FollowerStatus, Raft } from "../../../raft/index.ts";
 
 /** A member's leader priority, from 0 to 100, as its operator set it. */
 export type PriorityOf = (id: number) => number;
