@@ -6,21 +6,12 @@ FROM docker.io/library/node:${NODE_VERSION}-bookworm-slim AS build
 WORKDIR /quorate
 # Copy the manifests first, so that the dependencies are cached in their own layer.
 COPY package.json package-lock.json ./
-COPY proto/package.json proto/
-COPY common/package.json common/
-COPY server/package.json server/
-COPY sdk/package.json sdk/
-COPY sdk/testing/package.json sdk/testing/
 COPY docs/reference/package.json docs/reference/
-COPY cli/package.json cli/
-COPY jepsen-style/package.json jepsen-style/
 RUN npm ci --ignore-scripts --no-audit --no-fund
 COPY deploy/container/copy-sqlite deploy/container/
 RUN deploy/container/copy-sqlite /out/node_modules
 COPY . .
-RUN npx tsc -b proto common server/src/raft server/src/state-machine server sdk cli && node scripts/bundle.mjs
-RUN mkdir /out/node_modules/@quorate && cp LICENSE /out/ \
-  && cp --parents -r cli/package.json cli/bundle server/package.json server/bundle /out/node_modules/@quorate/
+RUN node scripts/prepare.mjs && cp --parents -r package.json LICENSE dist/cli dist/server docs/runbooks /out/
 
 FROM docker.io/library/node:${NODE_VERSION}-bookworm-slim
 LABEL org.opencontainers.image.title="Quorate" \

@@ -1,3 +1,4 @@
+import { join } from "node:path";
 import { defineConfig } from "vitest/config";
 import { filesOnSteadyClock, filesToIsolate, testFolders } from "./test/ci/isolation.ts";
 
@@ -10,10 +11,11 @@ const inProcess = {
   // Each project would otherwise transform the same sources again.
   fsModuleCache: true,
   // Tests reach no other machine, and reading these certificates slows the start of every process.
-  env: { NODE_EXTRA_CA_CERTS: "" },
-  // Node.js loads compiled files much faster than vitest transforms them. Mocks of `node:fs` do not reach
-  // them, so the shared modules that write to the disk are exceptions.
-  server: { deps: { external: [/\/dist\//], inline: [/\/(?:make-directory|replace-file|sync-path)\.js$/] } },
+  // Tests start hundreds of threads from the sources, and the cache saves stripping their types each time.
+  env: {
+    NODE_EXTRA_CA_CERTS: "",
+    NODE_COMPILE_CACHE: join(import.meta.dirname, "node_modules/.cache/compiled"),
+  },
   // More workers than cores, since most tests wait for a process, a lease or an election.
   maxWorkers: 4,
   // Timeouts only detect hangs, so they allow for a busy machine.
@@ -21,9 +23,18 @@ const inProcess = {
   hookTimeout: 120_000,
   setupFiles: ["test/ci/node-logs.setup.ts", "test/ci/warnings.setup.ts", "test/ci/fake-timers.setup.ts"],
 };
+const shipped = (entry: string): string => join(import.meta.dirname, `dist/sdk/${entry}.js`);
 const withServers = {
   ...inProcess,
-  globalSetup: ["test/cli/bundle.setup.ts"],
+  env: { NODE_EXTRA_CA_CERTS: "" },
+  globalSetup: ["test/ci/build.setup.ts"],
+  // These tests use the SDK as it ships, like the servers.
+  alias: [
+    { find: /^#sdk$/, replacement: shipped("index") },
+    { find: /^#testing$/, replacement: shipped("testing") },
+    { find: /^#sdk\/(.*)$/, replacement: shipped("$1") },
+  ],
+  server: { deps: { external: [/\/dist\//] } },
   testTimeout: 900_000,
   hookTimeout: 900_000,
   // Faults in real time cause warnings on some runs only, so Node.js prints them and they fail no test.
@@ -66,7 +77,7 @@ const projects = Object.entries(groups).flatMap(([name, settings]) => {
       name,
       isolate: false,
       include: testFolders.map((folder) => `${folder}/**/*.${ending}`),
-      exclude: ["**/node_modules/**", "**/dist/**", ...others, ...alone, ...steady, ...exclusive.include],
+      exclude: ["**/node_modules/**", ...others, ...alone, ...steady, ...exclusive.include],
     },
     { ...settings, name: `${name}-isolated`, isolate: true, include: alone },
     {
@@ -79,14 +90,10 @@ const projects = Object.entries(groups).flatMap(([name, settings]) => {
   ];
 });
 
-/** Tests import the SDK's compiled modules, which `tsc -b` keeps current, instead of its bundle. */
-const ssr = { resolve: { conditions: ["quorate-workspace", "node"] } };
-
 export default defineConfig({
   test: {
     reporters: ["./test/ci/quiet-reporter.ts"],
     silent: "passed-only",
-    globalSetup: ["test/ci/state-worker.setup.ts"],
-    projects: [...projects, exclusive].map((test) => ({ test, ssr })),
+    projects: [...projects, exclusive].map((test) => ({ test })),
   },
 });

@@ -1,23 +1,33 @@
 // Third-party notices: the names and licences of bundled packages, as their authors require.
 import { existsSync, readdirSync, readFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { dirname, join, relative } from "node:path";
 
 const HEADING = "This program contains the following packages.\n\n";
 const SEPARATOR = `\n${"-".repeat(80)}\n\n`;
 
-/**
- * Builds the licence notices for the packages that contain these modules, excluding this repository's
- * workspaces.
- */
-export function noticesOf(moduleIds) {
-  const folders = new Set(moduleIds.filter((id) => id.includes("node_modules")).map(packageFolder));
-  const notices = [...new Set([...folders].map(noticeOf))].sort();
-  return `${HEADING}${notices.join(SEPARATOR)}`;
+/** A plugin of the bundler that writes the notices of a bundle's packages to `NAME.THIRD-PARTY.txt`, if it has any. */
+export function notices(name) {
+  return {
+    name: "notices",
+    generateBundle(_, bundle) {
+      const moduleIds = Object.values(bundle).flatMap((chunk) => chunk.moduleIds ?? []);
+      const folders = new Set(
+        moduleIds.filter((id) => /node_modules/.test(relative(".", id))).map(packageFolder),
+      );
+      if (folders.size === 0) return;
+      const texts = [...new Set([...folders].map(noticeOf))].sort();
+      this.emitFile({
+        type: "asset",
+        fileName: `${name}.THIRD-PARTY.txt`,
+        source: HEADING + texts.join(SEPARATOR),
+      });
+    },
+  };
 }
 
-/** Lists the packages in the output of `noticesOf`, as name@version. */
-export function packagesIn(notices) {
-  return notices
+/** Lists the packages in a file of notices, as name@version. */
+export function packagesIn(text) {
+  return text
     .slice(HEADING.length)
     .split(SEPARATOR)
     .map((notice) => notice.split(",", 1)[0].replace(" ", "@"));

@@ -1,104 +1,114 @@
-// Makes a clean clone ready to run: checks Node, installs the dependencies when package-lock.json changed,
-// compiles. Plain JavaScript without dependencies, because it runs before there are any.
+// Makes a clone ready to run its bundles: installs the dependencies if package-lock.json has changed, and builds
+// `dist` if a source has changed. `--types` also builds the declarations, which takes longer than the code.
+// It is plain JavaScript without dependencies, because it runs before there are any, and on any Node.js.
+import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { chmodSync, existsSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import { dirname, join, relative } from "node:path";
+import { constants, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { leadsTo, linkParts } from "./parts.mjs";
-import { say, step } from "./steps.mjs";
 
-/** The oldest supported major version of Node.js. Must match "engines" in package.json. */
-const nodeMinimum = 26;
+/** The files and folders that `dist` is built from. */
+const inputs = [
+  ...["proto", "common", "server", "sdk", "sdk/testing", "cli", "jepsen-style"].map((name) => `${name}/src`),
+  ...["server/console", "scripts", "tsdown.config.ts", "tsconfig.json", "package.json", "package-lock.json"],
+  ...["sdk/README.md", "CHANGELOG.md", "LICENSE"],
+];
 
-const root = join(dirname(fileURLToPath(import.meta.url)), "..");
-const modules = join(root, "node_modules");
-const stamp = join(modules, ".quorate-lock-sha256");
-const windows = process.platform === "win32";
+process.chdir(fileURLToPath(new URL("..", import.meta.url)));
+const { npm_lifecycle_event: event, npm_package_resolved: gitUrl, npm_config_loglevel: level } = process.env;
 
-checkNode();
-const lock = readFileSync(join(root, "package-lock.json"));
-if (!installed(lock)) await install(lock);
-if (!(await compile())) process.exit(1);
-if (!windows) linkCommands();
-linkParts(root);
+requireNode();
+// npm runs `prepare` itself, after it has installed the dependencies.
+if (event !== "prepare" && !isInstalled()) install();
+build(process.argv.includes("--types") ? ["code", "types"] : ["code"]);
 
-function checkNode() {
-  if (Number.parseInt(process.versions.node, 10) >= nodeMinimum) return;
-  fail(`Quorate needs Node.js ${nodeMinimum} or newer; this is Node.js ${process.versions.node}.`);
+function requireNode() {
+  const oldest = Number(readJson("package.json").engines.node.replace(">=", ""));
+  if (Number.parseInt(process.versions.node, 10) >= oldest) return;
+  fail(`Quorate needs Node.js ${oldest} or newer; this is Node.js ${process.versions.node}.`);
 }
 
-/**
- * Whether node_modules matches the lock file, according to this script's stamp file or npm's installation
- * record.
- */
-function installed(lock) {
-  // npm leaves this package out if it runs install scripts on a machine without make or Python.
-  if (!existsSync(join(modules, "better-sqlite3"))) return false;
-  // After a manual `npm install`, the stamp file may be stale although everything is installed.
-  if (existsSync(stamp) && readFileSync(stamp, "utf8") === sha256(lock)) return true;
-  const record = join(modules, ".package-lock.json");
-  if (!existsSync(record)) return false;
-  const wanted = JSON.parse(lock.toString("utf8")).packages;
-  const present = JSON.parse(readFileSync(record, "utf8")).packages;
-  for (const [path, entry] of Object.entries(wanted)) {
-    // The root and the workspaces are not installed, and optional packages may be for other platforms.
-    if (!path.startsWith("node_modules/") || entry.optional || entry.link) continue;
-    if (present[path]?.version !== entry.version) return false;
-  }
-  writeFileSync(stamp, sha256(lock));
-  return true;
-}
-
-/**
- * No dependency needs its install script. From a lock file, npm would run node-gyp for better-sqlite3, and
- * drop that package on a machine without make or Python.
- */
-async function install(lock) {
-  const isInstalled = await step({ name: "installing dependencies", note: "npm ci" }, (run) =>
-    run("npm", ["ci", "--ignore-scripts", "--no-audit", "--no-fund"], { cwd: root }),
-  );
-  if (!isInstalled) fail("npm ci failed; its own message is above.");
-  writeFileSync(stamp, sha256(lock));
-}
-
-/** Compiles and bundles whatever has changed, and resolves with whether that succeeded. */
-async function compile() {
-  const steps = [
-    { name: "compiling TypeScript", args: [join(modules, "typescript", "bin", "tsc"), "-b"] },
-    { name: "bundling the server and the command line", args: [join(root, "scripts", "bundle.mjs")] },
-  ];
-  for (const { name, args } of steps) {
-    if (await step({ name }, (run) => run(process.execPath, args, { cwd: root }))) continue;
-    say(`${name} failed; the errors are above.`);
+/** Whether npm's record of node_modules matches the lock file. */
+function isInstalled() {
+  // npm leaves better-sqlite3 out if it runs install scripts on a machine without make or Python.
+  if (!existsSync("node_modules/better-sqlite3") || !existsSync("node_modules/.package-lock.json"))
     return false;
-  }
-  return true;
+  const present = readJson("node_modules/.package-lock.json").packages;
+  // The root and the workspace are not installed, and optional packages may be for other platforms.
+  return Object.entries(readJson("package-lock.json").packages).every(
+    ([path, { version, optional, link }]) =>
+      !path.startsWith("node_modules/") || optional || link || present[path]?.version === version,
+  );
 }
 
-/**
- * Creates the links that `npx quorate` needs. npm skips them at install time, because the commands are not
- * compiled yet.
- */
-function linkCommands() {
-  for (const workspace of ["cli", "server", "jepsen-style"]) {
-    const { bin = {} } = JSON.parse(readFileSync(join(root, workspace, "package.json"), "utf8"));
-    for (const [name, file] of Object.entries(bin)) {
-      const target = join(root, workspace, file);
-      if (!existsSync(target)) continue;
-      chmodSync(target, 0o755);
-      const link = join(modules, ".bin", name);
-      if (leadsTo(link, target)) continue;
-      rmSync(link, { force: true });
-      symlinkSync(relative(dirname(link), target), link);
-    }
-  }
+/** No dependency needs its install script. */
+function install() {
+  run("installing dependencies", "npm", ["ci", "--ignore-scripts", "--no-audit", "--no-fund"]);
 }
 
-function sha256(bytes) {
-  return createHash("sha256").update(bytes).digest("hex");
+/** Builds those of the parts of tsdown.config.ts that are not current. */
+function build(parts) {
+  const hash = hashOf(inputs);
+  const stampOf = (part) => `dist/.${part}-${hash}`;
+  if (!existsSync(stampOf("code"))) rmSync("dist", { recursive: true, force: true });
+  const outdated = parts.filter((part) => !existsSync(stampOf(part)));
+  if (outdated.length === 0) return;
+  const bundler = "node_modules/tsdown/dist/run.mjs";
+  if (!existsSync(bundler)) {
+    // npm passes `--global` on when it prepares a git dependency, and then skips the clone's dependencies.
+    const fromGit =
+      "run `npm pack` with the git URL, then `npm install --global` with the file that it makes";
+    const isGlobal = process.env.npm_config_global === "true";
+    fail(`the bundler is missing: ${isGlobal ? `${fromGit}; in a checkout, ` : ""}run \`npm ci\` first`);
+  }
+  run("building", process.execPath, [
+    bundler,
+    "--log-level",
+    "warn",
+    ...outdated.flatMap((part) => ["--filter", part]),
+  ]);
+  mkdirSync("dist", { recursive: true });
+  for (const part of outdated) writeFileSync(stampOf(part), "");
+}
+
+/** Hashes the names and contents of files, apart from tests. */
+function hashOf(paths) {
+  const hash = createHash("sha1");
+  const files = paths.flatMap((path) => (/\.|LICENSE/.test(path) ? path : filesIn(path)));
+  for (const file of files.sort()) hash.update(`${file}\0`).update(readFileSync(file));
+  return hash.digest("hex");
+}
+
+function filesIn(folder) {
+  return readdirSync(folder, { recursive: true, withFileTypes: true })
+    .filter((item) => item.isFile() && !/\.test[.-]|\.md$/.test(item.name))
+    .map((item) => join(item.parentPath, item.name));
+}
+
+/** Runs a step. Its output goes to stderr, which leaves stdout to the program that runs afterwards. */
+function run(step, command, args) {
+  say(step);
+  const shell = process.platform === "win32" && command === "npm";
+  const { status } = spawnSync(command, args, { shell, stdio: ["ignore", 2, 2] });
+  if (status !== 0) fail(`${step} failed; the errors are above.`);
+}
+
+/** npm hides the output of a git dependency's scripts, so this then also writes to the terminal, if there is one. */
+function say(message) {
+  process.stderr.write(`quorate: ${message}\n`);
+  if (gitUrl === undefined || level === "silent") return;
+  try {
+    writeFileSync("/dev/tty", `\rquorate: ${message}\n`, { flag: constants.O_WRONLY });
+  } catch {
+    // The installation does not depend on the message.
+  }
 }
 
 function fail(message) {
   say(message);
   process.exit(1);
+}
+
+function readJson(path) {
+  return JSON.parse(readFileSync(path, "utf8"));
 }

@@ -2,39 +2,15 @@
 import { execFileSync, spawnSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { readPackages } from "./workspaces.mjs";
 
-/** The published packages, in dependency order. */
-export function publicPackages(root) {
-  const packages = readPackages(root);
-  const { version } = packages[0].manifest;
-  const byName = new Map(packages.map((each) => [each.manifest.name, each]));
-  const ordered = new Set();
-  const add = (each) => {
-    const { name, dependencies, optionalDependencies, peerDependencies } = each.manifest;
-    const mismatch = `run npm run set-version -- ${version}`;
-    if (each.manifest.version !== version) throw new Error(`${name} is not at ${version}: ${mismatch}`);
-    for (const [other, range] of Object.entries({
-      ...dependencies,
-      ...optionalDependencies,
-      ...peerDependencies,
-    })) {
-      const needed = byName.get(other);
-      if (needed === undefined) continue;
-      if (needed.manifest.private)
-        throw new Error(`${name} depends on ${other}, which is private: bundle it, as a devDependency`);
-      if (range !== version) throw new Error(`${name} depends on ${other} ${range}: ${mismatch}`);
-      add(needed);
-    }
-    ordered.add(each);
-  };
-  for (const each of packages) if (!each.manifest.private) add(each);
-  return [...ordered];
+/** The version of both packages. */
+export function versionOf(root) {
+  return JSON.parse(readFileSync(join(root, "package.json"), "utf8")).version;
 }
 
 /** Checks that a git tag names the version of the packages, and that the changelog has that version. */
 export function checkTag(root, tag) {
-  const { version } = readPackages(root)[0].manifest;
+  const version = versionOf(root);
   if (tag !== `v${version}`) throw new Error(`the tag is ${tag}, but the packages are at ${version}`);
   const headings = readFileSync(join(root, "CHANGELOG.md"), "utf8").split(/\r?\n/);
   if (!headings.includes(`## ${version}`))
@@ -42,30 +18,30 @@ export function checkTag(root, tag) {
 }
 
 /**
- * Packs the packages into `folder`, and returns the path of each archive by package name.
+ * Builds and packs both packages into `folder`, and returns the path of each archive by package name.
  *
  * npm accepts a provenance statement only if `repository` names the repository that publishes. So if `url` is
- * given, the manifests contain it while they are packed.
+ * given, the manifest contains it while they are built and packed.
  */
-export function pack(root, packages, folder, url) {
-  const archives = new Map();
-  for (const { folder: directory, manifest } of packages) {
-    const file = join(root, directory, "package.json");
-    const original = readFileSync(file);
-    try {
-      if (url !== undefined) {
-        const repository = { type: "git", url: `git+${url}.git`, directory: directory || undefined };
-        writeFileSync(file, `${JSON.stringify({ ...manifest, repository }, null, 2)}\n`);
-      }
-      const workspace = directory === "" ? [] : ["--workspace", manifest.name];
-      npm(root, ["pack", "--loglevel=warn", ...workspace, "--pack-destination", folder]);
-    } finally {
-      if (url !== undefined) writeFileSync(file, original);
+export function pack(root, folder, url) {
+  const file = join(root, "package.json");
+  const original = readFileSync(file, "utf8");
+  try {
+    if (url !== undefined) {
+      const repository = { type: "git", url: `git+${url}.git` };
+      writeFileSync(file, `${JSON.stringify({ ...JSON.parse(original), repository }, null, 2)}\n`);
     }
-    const name = manifest.name.replace("@", "").replace("/", "-");
-    archives.set(manifest.name, join(folder, `${name}-${manifest.version}.tgz`));
+    // Packing the root builds the other package.
+    for (const source of [".", "./dist/sdk"])
+      npm(root, ["pack", source, "--loglevel=warn", "--pack-destination", folder]);
+  } finally {
+    writeFileSync(file, original);
   }
-  return archives;
+  const version = versionOf(root);
+  return new Map([
+    ["quorate", join(folder, `quorate-${version}.tgz`)],
+    ["@quorate/sdk", join(folder, `quorate-sdk-${version}.tgz`)],
+  ]);
 }
 
 /**

@@ -5,9 +5,8 @@ import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
-import { tryArchives } from "../test/dist/packages/archives.js";
-import { linkParts } from "./parts.mjs";
-import { checkTag, pack, publicPackages, publish } from "./release-steps.mjs";
+import { tryArchives } from "../test/packages/archives.ts";
+import { checkTag, pack, publish, versionOf } from "./release-steps.mjs";
 
 const root = join(import.meta.dirname, "..");
 const scratch = mkdtempSync(join(tmpdir(), "quorate-release-"));
@@ -26,20 +25,16 @@ try {
     if (changes !== "") throw new Error(`the checkout has uncommitted changes:\n${changes}`);
   }
   if (values.tag !== undefined) checkTag(root, values.tag);
-  const packages = publicPackages(root);
-  const { version } = packages[0].manifest;
+  const version = versionOf(root);
   const out = resolve(values.out ?? join(scratch, "archives"));
   mkdirSync(out, { recursive: true });
-  const archives = pack(root, packages, out, values.repository);
+  const archives = pack(root, out, values.repository);
   await tryArchives(archives, version, scratch);
   if (values.publish) publish(root, archives, version);
-  else
-    console.log(`dry run: ${archives.size} packages at ${version} install and work; nothing was published`);
+  else console.log(`dry run: both packages at ${version} install and work; nothing was published`);
 } catch (error) {
   process.stderr.write(`release: ${error.message}\n`);
   process.exitCode = 1;
 } finally {
-  // Packing the root package replaces the links in `packages` with copies.
-  linkParts(root);
   rmSync(scratch, { recursive: true, force: true, maxRetries: 5 });
 }

@@ -1,17 +1,12 @@
 // `npm run --silent sbom`: a CycloneDX SBOM of what a release installs or bundles. `npm sbom --omit dev`
 // would miss the bundled packages, which are development dependencies.
 import { execSync } from "node:child_process";
-import { existsSync, readdirSync, readFileSync } from "node:fs";
-import { basename, join } from "node:path";
+import { globSync, readFileSync } from "node:fs";
+import { join } from "node:path";
 import { packagesIn } from "./notices.mjs";
-import { parts } from "./parts.mjs";
 
 const root = join(import.meta.dirname, "..");
-const notices = Object.values(parts)
-  .map((folder) => join(root, folder, "bundle"))
-  .filter(existsSync)
-  .flatMap((bundle) => readdirSync(bundle, { recursive: true }).map((file) => join(bundle, file)))
-  .filter((file) => basename(file) === "THIRD-PARTY.txt");
+const notices = globSync(join(root, "dist/**/*.THIRD-PARTY.txt"));
 if (notices.length === 0) {
   process.stderr.write("sbom: there are no bundles; run `npm run build` first\n");
   process.exit(1);

@@ -2,8 +2,6 @@
 // the current folder, and commits nothing.
 import { execFileSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
-import { readPackages } from "./workspaces.mjs";
 
 /** A semantic version without build metadata, since an image tag cannot contain "+". */
 const NUMBER = "(?:0|[1-9]\\d*)";
@@ -25,20 +23,16 @@ const [version = "", ...extra] = process.argv.slice(2);
 if (!VERSION.test(version) || extra.length > 0)
   fail("expected one version, such as 1.2.3 or 1.2.3-rc.1: npm run set-version -- VERSION");
 
-const packages = readPackages(".");
-const names = new Set(packages.map(({ manifest }) => manifest.name));
-const current = packages[0].manifest.version;
+const [manifest, lock] = ["package.json", "package-lock.json"].map((file) =>
+  JSON.parse(readFileSync(file, "utf8")),
+);
+const current = manifest.version;
+for (const each of [manifest, lock, lock.packages[""]]) each.version = version;
 /** New contents by path. Nothing is written until every file has been read and checked. */
-const changed = new Map();
-
-const lock = JSON.parse(readFileSync("package-lock.json", "utf8"));
-lock.version = version;
-for (const { folder, manifest } of packages) {
-  setVersion(manifest);
-  setVersion(lock.packages[folder] ?? fail(`package-lock.json lacks ${folder}: run npm install`));
-  changed.set(join(folder, "package.json"), `${JSON.stringify(manifest, null, 2)}\n`);
-}
-changed.set("package-lock.json", `${JSON.stringify(lock, null, 2)}\n`);
+const changed = new Map([
+  ["package.json", `${JSON.stringify(manifest, null, 2)}\n`],
+  ["package-lock.json", `${JSON.stringify(lock, null, 2)}\n`],
+]);
 
 for (const [file, before] of required) {
   if (!replaceAfter(file, before)) fail(`${file} does not name the current version, ${current}`);
@@ -50,14 +44,6 @@ for (const [file, text] of changed) writeFileSync(file, text);
 console.log(
   `${current} -> ${version} in ${changed.size} files. CHANGELOG.md needs a section "## ${version}".`,
 );
-
-/** Sets the version of a manifest or of its entry in the lock file, and of the workspaces it depends on. */
-function setVersion(manifest) {
-  if (manifest.version !== undefined) manifest.version = version;
-  for (const kind of ["dependencies", "devDependencies", "optionalDependencies", "peerDependencies"]) {
-    for (const name of Object.keys(manifest[kind] ?? {})) if (names.has(name)) manifest[kind][name] = version;
-  }
-}
 
 /** Replaces the current version wherever it follows the pattern `before`. Returns whether it occurred. */
 function replaceAfter(file, before) {

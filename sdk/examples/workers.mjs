@@ -6,7 +6,7 @@
 //
 // Stop or kill any worker, including the leader, and the others continue.
 import { setTimeout as pause } from "node:timers/promises";
-import { connect } from "@quorate/sdk";
+import { connect } from "quorate";
 import * as v from "valibot";
 
 const endpoints = process.argv[2] ?? "127.0.0.1:7400,127.0.0.1:7410,127.0.0.1:7420";

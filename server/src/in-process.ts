@@ -11,7 +11,7 @@ export { advanceReportedTime } from "./node/advanced-time.ts";
  * Starts an in-process server for testing programs that use Quorate. It installs no signal handlers, prints
  * nothing and never exits the process.
  *
- * `scripts/bundle.mjs` bundles it for `@quorate/testing`, with timers that a test cannot replace.
+ * `tsdown.config.ts` bundles it for `quorate/testing`, with timers that a test cannot replace.
  *
  * @param given options keyed by flag name; omitted options take their defaults.
  * @param onFatal called with an error that requires the server to stop.

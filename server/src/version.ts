@@ -1,11 +1,4 @@
-import { readFileSync } from "node:fs";
+import { installedVersion } from "#common/installed-version";
 
-/** Reads the version of the package's files, which an installation can replace while they run. */
-export function installedVersion(): string {
-  return (
-    JSON.parse(readFileSync(new URL("../package.json", import.meta.url), "utf8")) as { version: string }
-  ).version;
-}
-
-/** The version of this package. */
+/** The version that this process runs. */
 export const VERSION: string = installedVersion();

@@ -11,33 +11,16 @@ export const workspaces: ReadonlyMap<string, readonly string[]> = new Map([
   ["sdk", ["proto", "common"]],
   ["sdk/testing", ["sdk"]],
   ["cli", ["common", "sdk"]],
-  ["jepsen-style", ["proto", "sdk", "sdk/testing"]],
+  ["jepsen-style", ["proto", "common", "sdk", "sdk/testing"]],
   ["test", ["proto", "common", "sdk", "sdk/testing", "cli", "jepsen-style"]],
 ]);
 
-/**
- * Workspaces that may start the server, as a child process or in-process, but import nothing else from it.
- */
-const launchers = new Set(["cli", "jepsen-style", "test"]);
-const serverMain = "@quorate/server/main";
-/** Workspaces that may spawn the CLI to perform operator tasks. */
-const operators = new Set(["jepsen-style"]);
-const commandMain = "@quorate/cli/bundle/main.js";
-/**
- * The module that repairs data directories. The CLI imports its types, and loads it only if the server is
- * installed.
- */
-const serverRepair = "@quorate/server/repair";
-/** etcd's protocol, which the command line needs to import from etcd. The SDK does not expose it. */
-const etcdProtocol = "@quorate/proto/etcd";
-/** Entry points besides the main one, as listed in the packages' `exports`. */
-const extraEntryPoints: ReadonlySet<string> = new Set([
-  etcdProtocol,
-  "@quorate/sdk/grpc-resolver",
-  "@quorate/sdk/openfeature",
-  "@quorate/sdk/opentelemetry",
-  "@quorate/testing/network",
-]);
+/** What the command line may import besides: the types of the server's repair code, and etcd's protocol. */
+const commandLineExtras = ["#server/repair", "#proto/etcd"];
+
+/** The only libraries that the SDK may use, because every application loads them. */
+const sdkLibraries =
+  /^(?:node:|@(?:grpc|bufbuild|standard-schema|openfeature|opentelemetry)\/|(?:croner|microdiff)$)/;
 
 /**
  * Maps each server folder to the folders it may import. `process/` and the top-level files may import any
@@ -122,8 +105,8 @@ export const floors: ReadonlyMap<string, readonly string[]> = new Map([
     "cli",
     [
       ...["terminal", "errors", "signals", "files", "process-terminal", "programs", "output", "arguments"],
-      ...["client", "cluster", "command", "command-line", "runbooks-folder", "server-main", "commands"],
-      ...["server-launch", "catalogue", "version", "program", "main"],
+      ...["client", "cluster", "command", "command-line", "server-repair", "commands"],
+      ...["server-launch", "catalogue", "program", "main"],
     ],
   ],
   [
@@ -186,9 +169,9 @@ const nodeFloor: readonly string[] = [
 const nodeFolder = "server/src/node/";
 
 /** Files that assemble a node from the components in its subfolders. Components must not import them. */
-const aboveTheParts = /^server\/src\/node\/(?:node|assembly|event-order|node-startup)\.js$/;
+const aboveTheParts = /^server\/src\/node\/(?:node|assembly|event-order|node-startup)\.ts$/;
 
-/** The operations layer is protocol-independent. Its only import of `@quorate/proto` is for error names. */
+/** The operations layer is protocol-independent. Its only import of `#proto` is for error names. */
 const protocolFree = "server/src/operations/";
 const errorNames = "server/src/operations/errors.ts";
 const protocolPackages = /^@(?:grpc|bufbuild)\//;
@@ -208,6 +191,8 @@ const insiders = [
   // It runs a node in its own process, to see which objects are collected.
   "test/cluster/replaced-state.ci.test.ts",
   "test/cli/cli-run.ts",
+  // It assembles a server for the SDK's tests.
+  "test/memory-node.test-support.ts",
   "test/cluster/database.test-support.ts",
   // Turns off a timer of the server.
   "test/cluster/credential-changes.ci.test.ts",
@@ -215,12 +200,12 @@ const insiders = [
 
 /** The modules of `test` that the tests of every workspace may import. */
 const sharedTestModules = [
-  "test/eventually.js",
-  "test/file-steps.js",
-  "test/free-ports.js",
-  "test/memory-node.test-support.js",
-  "test/volume.js",
-  "test/warnings.js",
+  "test/eventually.ts",
+  "test/file-steps.ts",
+  "test/free-ports.ts",
+  "test/memory-node.test-support.ts",
+  "test/volume.ts",
+  "test/warnings.ts",
 ];
 
 /**
@@ -247,40 +232,28 @@ function packageProblem(
   path: string,
   workspace: string,
   allowed: readonly string[],
-  { specifier, kind }: Import,
+  { specifier }: Import,
 ): string | undefined {
   if (isPure(path)) {
     return `imports "${specifier}": this directory is pure; take what you need as an argument instead`;
   }
   if (path.startsWith(protocolFree) && !isTestFile(path)) {
-    if (protocolPackages.test(specifier) || (specifier === "@quorate/proto" && path !== errorNames)) {
+    if (protocolPackages.test(specifier) || (specifier === "#proto" && path !== errorNames)) {
       return `imports "${specifier}": operations know no protocol; translate in api/, and take names of errors from errors.ts`;
     }
   }
-  const [, target, inside] = /^@quorate\/([^/]+)(\/.*)?$/.exec(specifier) ?? [];
-  if (target === undefined) return undefined;
-  if (workspace === "cli" && [serverRepair, etcdProtocol].includes(specifier)) return undefined;
-  if (target === "server") {
-    if (specifier !== serverMain)
-      return `imports "${specifier}": nobody imports the server; start "${serverMain}" instead`;
-    if (!launchers.has(workspace)) return `starts the server: only ${[...launchers].join(", ")} may`;
-    return kind === "static"
-      ? `imports "${specifier}" statically: import.meta.resolve() it and start it, or import() it to become it`
+  const target = /^#([^/]+)/.exec(specifier)?.[1];
+  if (target === undefined) {
+    const isForbidden = workspace.startsWith("sdk") ? !sdkLibraries.test(specifier) : specifier === "vitest";
+    return isForbidden && !isTestFile(path)
+      ? `imports "${specifier}", which ${workspace} must not ship`
       : undefined;
   }
-  if (specifier === commandMain && kind !== "static" && operators.has(workspace)) return undefined;
-  if (target === "common" && workspace === "sdk")
-    return `imports "${specifier}", which is not published: import the SDK's own copy, "#common${inside ?? ""}"`;
-  // Every module of `common` is an entry point, so that a bundle contains only those that it uses.
-  if (inside !== undefined && target !== "common" && !extraEntryPoints.has(specifier))
-    return `imports "${specifier}" past its door: import "@quorate/${target}", and export there what you need`;
-  // A test may import its own package by name, as users do.
-  if (target === workspace && isTestFile(path)) return undefined;
-  if (allowed.some((name) => name.split("/").at(-1) === target)) return undefined;
-  const may =
-    allowed.length === 0
-      ? "no other workspace"
-      : `only ${allowed.map((name) => `@quorate/${name}`).join(", ")}`;
+  if (workspace === "cli" && commandLineExtras.includes(specifier)) return undefined;
+  const folder = { checker: "jepsen-style", testing: "sdk/testing" }[target] ?? target;
+  // A test may import its own workspace by name, as others do.
+  if (allowed.includes(folder) || (folder === workspace && isTestFile(path))) return undefined;
+  const may = allowed.length === 0 ? "no other workspace" : `only ${allowed.join(", ")}`;
   return `imports "${specifier}": ${workspace} may import ${may}`;
 }
 
@@ -295,11 +268,9 @@ function relativeProblem(path: string, workspace: string, { specifier }: Import)
   if (path === "test/docs/fault-tester.test.ts" && target.startsWith("jepsen-style/src/")) return undefined;
   // It runs the copying of the console beside that of the command line, in one table.
   if (path === "test/cli/copies.ci.test.ts" && target.startsWith("server/console/")) return undefined;
-  // It assembles a server for the SDK's tests from compiled files, which load faster than the sources.
-  if (path === "test/memory-node.test-support.ts" && target.includes("/dist/")) return undefined;
   if (isTestFile(path) && sharedTestModules.includes(target)) return undefined;
   if (workspaceOf(target) !== workspace) {
-    return `imports "${specifier}" out of ${workspace}/: import the package by its name instead`;
+    return `imports "${specifier}" out of ${workspace}/: import it by its name in package.json's "imports" instead`;
   }
   const from = folderOf(path);
   const to = folderOf(target);
@@ -337,11 +308,11 @@ function floorProblem(
 /** The top-level source folder that contains a file, or the file's name if it is in no subfolder. */
 function folderOf(path: string): string {
   const [, first = ""] = /\/src\/((?:api\/|recipes\/)?[^/]+)/.exec(path) ?? [];
-  return first.replace(/\.(?:ts|js)$/, "");
+  return first.replace(/\.ts$/, "");
 }
 
 /** The subfolder of `node/` that contains a file, or the file's name if it is directly in `node/`. */
 function partOf(path: string): string {
   const [first = ""] = path.slice(nodeFolder.length).split("/");
-  return first.replace(/\.(?:ts|js)$/, "");
+  return first.replace(/\.ts$/, "");
 }

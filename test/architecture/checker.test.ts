@@ -1,7 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { arrowViolations } from "./arrows.ts";
 import { banViolations } from "./bans.ts";
-import { dependencyViolations } from "./dependencies.ts";
 import { importsOf } from "./imports.ts";
 import { tokenize } from "./tokens.ts";
 
@@ -59,74 +58,65 @@ const arrows = (path: string, source: string): string[] =>
 
 describe("import rules", () => {
   it.each([
-    ["sdk/src/a.ts", 'import "@quorate/server/main";'],
-    ["sdk/src/a.ts", 'import.meta.resolve("@quorate/server/main");'],
-    ["sdk/src/a.ts", 'import "@quorate/cli";'],
-    ["server/src/api/native/a.ts", 'import "@quorate/sdk";'],
-    ["server/src/api/native/a.test.ts", 'import "@quorate/sdk";'],
-    ["proto/src/a.ts", 'import "@quorate/sdk";'],
-    ["common/src/a.ts", 'import "@quorate/sdk";'],
-    ["sdk/src/a.ts", 'import "@quorate/common/recipes/lock-queues";'],
-    ["cli/src/a.ts", 'import "@quorate/proto";'],
-    ["cli/src/a.ts", 'import "@quorate/server/main";'],
-    ["cli/src/a.ts", 'import("@quorate/server/dist/node/node.js");'],
-    ["cli/src/a.ts", 'import("@quorate/server");'],
-    ["jepsen-style/src/a.ts", 'import type { Inspection } from "@quorate/server/repair";'],
-    ["cli/src/a.ts", 'import "@quorate/sdk/dist/session/session.js";'],
-    ["cli/src/a.ts", 'import "../../sdk/src/index.js";'],
+    ["server/src/api/native/a.ts", 'import "#sdk";'],
+    ["server/src/api/native/a.test.ts", 'import "#sdk";'],
+    ["proto/src/a.ts", 'import "#sdk";'],
+    ["sdk/src/a.ts", 'import "#server/repair";'],
+    ["sdk/src/a.ts", 'import "pino";'],
+    ["server/src/a.ts", 'import "vitest";'],
+    ["common/src/a.ts", 'import "#sdk";'],
+    ["cli/src/a.ts", 'import "#proto";'],
+    ["jepsen-style/src/a.ts", 'import type { Inspection } from "#server/repair";'],
+    ["cli/src/a.ts", 'import "../../sdk/src/index.ts";'],
     ["cli/src/a.ts", 'import "../../node_modules/yargs/index.mjs";'],
-    ["jepsen-style/src/a.ts", 'import "@quorate/cli";'],
-    ["jepsen-style/src/a.ts", 'import "@quorate/cli/bundle/main.js";'],
-    ["test/cluster/a.ts", 'import "../../server/src/node/node.js";'],
-    ["server/src/raft/a.ts", 'import "../state-machine/index.js";'],
-    ["server/src/raft/a.ts", 'import "../config.js";'],
+    ["test/cluster/a.ts", 'import "../../server/src/node/node.ts";'],
+    ["server/src/raft/a.ts", 'import "../state-machine/index.ts";'],
+    ["server/src/raft/a.ts", 'import "../config.ts";'],
     ["server/src/raft/a.ts", 'import "node:fs";'],
-    ["server/src/raft/a.ts", 'import "@quorate/proto";'],
-    ["server/src/state-machine/a.ts", 'export * from "../raft/index.js";'],
-    ["server/src/state-machine/deep/a.ts", 'import "../../raft/index.js";'],
-    ["server/src/storage/a.ts", 'import type { Node } from "../node/node.js";'],
-    ["server/src/transport/a.ts", 'import "../node/node.js";'],
-    ["server/src/node/a.ts", 'import "../rpc/kv-service.js";'],
-    ["server/src/operations/a.ts", 'import "../rpc/errors.js";'],
-    ["server/src/operations/a.ts", 'import "@quorate/proto";'],
+    ["server/src/raft/a.ts", 'import "#proto";'],
+    ["server/src/state-machine/a.ts", 'export * from "../raft/index.ts";'],
+    ["server/src/state-machine/deep/a.ts", 'import "../../raft/index.ts";'],
+    ["server/src/storage/a.ts", 'import type { Node } from "../node/node.ts";'],
+    ["server/src/transport/a.ts", 'import "../node/node.ts";'],
+    ["server/src/node/a.ts", 'import "../rpc/kv-service.ts";'],
+    ["server/src/operations/a.ts", 'import "../rpc/errors.ts";'],
+    ["server/src/operations/a.ts", 'import "#proto";'],
     ["server/src/operations/a.ts", 'import "@grpc/grpc-js";'],
-    ["server/src/node/leases/a.ts", 'import type { Node } from "../node.js";'],
-    ["server/src/node/requests/a.ts", 'import type { MemberList } from "../members/member-list.js";'],
-    ["server/src/node/unheard-of/a.ts", 'import { stopping } from "../failure.js";'],
-    ["server/src/node/leases/a.ts", 'import type { Parts } from "../event-order.js";'],
-    ["server/src/api/native/a.ts", 'import "../storage/log-store.js";'],
-    ["server/src/bounds.ts", 'import "./node/node.js";'],
-    ["server/src/api/native/a.ts", 'import "../main.js";'],
-    ["server/src/server.ts", 'import "./main.js";'],
-    ["sdk/src/kv/a.ts", 'import type { Quorate } from "../client/quorate.js";'],
-    ["sdk/src/kv/a.ts", 'import "../no-folder-yet/a.js";'],
-    ["sdk/src/bounds.ts", 'import "./kv/kv-client.js";'],
+    ["server/src/node/leases/a.ts", 'import type { Node } from "../node.ts";'],
+    ["server/src/node/requests/a.ts", 'import type { MemberList } from "../members/member-list.ts";'],
+    ["server/src/node/unheard-of/a.ts", 'import { stopping } from "../failure.ts";'],
+    ["server/src/node/leases/a.ts", 'import type { Parts } from "../event-order.ts";'],
+    ["server/src/api/native/a.ts", 'import "../storage/log-store.ts";'],
+    ["server/src/bounds.ts", 'import "./node/node.ts";'],
+    ["server/src/api/native/a.ts", 'import "../main.ts";'],
+    ["server/src/server.ts", 'import "./main.ts";'],
+    ["sdk/src/kv/a.ts", 'import type { Quorate } from "../client/quorate.ts";'],
+    ["sdk/src/kv/a.ts", 'import "../no-folder-yet/a.ts";'],
+    ["sdk/src/bounds.ts", 'import "./kv/kv-client.ts";'],
   ])("the architecture check rejects %s: %s", (path, source) => {
     expect(arrows(path, source)).toHaveLength(1);
   });
 
   it.each([
-    ["server/src/api/native/a.ts", 'import "@quorate/proto";'],
-    ["server/src/operations/errors.ts", 'import "@quorate/proto";'],
-    ["sdk/src/a.ts", 'import "@quorate/proto";'],
-    ["cli/src/a.ts", 'import "@quorate/sdk"; import.meta.resolve("@quorate/server/main");'],
-    ["cli/src/a.ts", 'import type { Inspection } from "@quorate/server/repair";'],
-    ["jepsen-style/src/a.ts", 'import("@quorate/server/main");'],
-    ["jepsen-style/src/a.ts", 'import.meta.resolve("@quorate/cli/bundle/main.js");'],
-    ["test/bench/a.ts", 'import "@quorate/sdk/grpc-resolver";'],
-    ["test/cluster/a.ts", 'import "@quorate/sdk"; import.meta.resolve("@quorate/server/main");'],
-    ["test/simulator/a.ts", 'import "../../server/src/node/node.js";'],
-    ["server/src/raft/a.ts", 'import "./log.js";'],
+    ["server/src/api/native/a.ts", 'import "#proto";'],
+    ["server/src/operations/errors.ts", 'import "#proto";'],
+    ["sdk/src/a.ts", 'import "#proto";'],
+    ["cli/src/a.ts", 'import "#sdk";'],
+    ["cli/src/a.ts", 'import type { Inspection } from "#server/repair";'],
+    ["test/bench/a.ts", 'import "#sdk/grpc-resolver";'],
+    ["test/cluster/a.ts", 'import "#sdk";'],
+    ["test/simulator/a.ts", 'import "../../server/src/node/node.ts";'],
+    ["server/src/raft/a.ts", 'import "./log.ts";'],
     ["server/src/raft/a.test.ts", 'import "vitest"; import "node:fs";'],
     [
       "server/src/node/a.ts",
-      'import "../raft/index.js"; import "../state-machine/index.js"; import "node:fs";',
+      'import "../raft/index.ts"; import "../state-machine/index.ts"; import "node:fs";',
     ],
-    ["server/src/node/leases/a.ts", 'import "../part.js"; import "../requests/requests.js";'],
-    ["server/src/server.ts", 'import "./rpc/kv-service.js"; import "./storage/data-directory.js";'],
-    ["server/src/main.ts", 'import "./server.js";'],
-    ["sdk/src/client/a.ts", 'import "../kv/kv-client.js"; import "../bounds.js"; import "./quorate.js";'],
-    ["sdk/src/kv/a.test.ts", 'import { connect } from "../client/connect.js";'],
+    ["server/src/node/leases/a.ts", 'import "../part.ts"; import "../requests/requests.ts";'],
+    ["server/src/server.ts", 'import "./rpc/kv-service.ts"; import "./storage/data-directory.ts";'],
+    ["server/src/main.ts", 'import "./server.ts";'],
+    ["sdk/src/client/a.ts", 'import "../kv/kv-client.ts"; import "../bounds.ts"; import "./quorate.ts";'],
+    ["sdk/src/kv/a.test.ts", 'import { connect } from "../client/connect.ts";'],
   ])("the architecture check allows %s: %s", (path, source) => {
     expect(arrows(path, source)).toEqual([]);
   });
@@ -170,27 +160,5 @@ describe("banned constructs", () => {
     ["server/src/raft/a.test.ts", "const r = process.env.X;"],
   ])("the architecture check allows %s: %s", (path, source) => {
     expect(bans(path, source)).toEqual([]);
-  });
-});
-
-describe("declared packages", () => {
-  const declared = new Map([
-    ["", new Set(["vitest"])],
-    ["sdk", new Set(["@grpc/grpc-js"])],
-  ]);
-  const undeclared = (path: string, source: string): number =>
-    dependencyViolations({ path, source }, declared).length;
-
-  it("reports imports of undeclared packages", () => {
-    expect(undeclared("sdk/src/a.ts", 'import "pino";')).toBe(1);
-    expect(undeclared("sdk/src/a.ts", 'import "@grpc/proto-loader/deep.js";')).toBe(1);
-    expect(
-      undeclared("sdk/src/a.ts", 'import "@grpc/grpc-js/deep.js"; import "node:fs"; import "./b.js";'),
-    ).toBe(0);
-  });
-
-  it("allows the root's development tools only in tests", () => {
-    expect(undeclared("sdk/src/a.ts", 'import "vitest";')).toBe(1);
-    expect(undeclared("sdk/src/a.test.ts", 'import "vitest";')).toBe(0);
   });
 });

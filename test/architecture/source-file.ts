@@ -17,16 +17,7 @@ export interface Violation {
 }
 
 /** Folders that contain no project source code. */
-const ignoredFolders = new Set([
-  "node_modules",
-  "dist",
-  "bundle",
-  "commonjs",
-  "gen",
-  ".git",
-  ".quorate",
-  "jepsen-runs",
-]);
+const ignoredFolders = new Set(["node_modules", "dist", "gen", ".git", ".quorate", "jepsen-runs"]);
 const sourceEnding = /\.(?:ts|mts|cts|js|mjs|cjs)$/;
 
 /** Reads every TypeScript and JavaScript file under `root`, except examples and generated code. */
@@ -47,7 +38,7 @@ function filesBelow(folder: string): string[] {
   });
 }
 
-/** `@quorate/testing` is a published workspace of its own, although it is inside the SDK's folder. */
+/** `quorate/testing` is a workspace of its own, although it is inside the SDK's folder. */
 const testingWorkspace = "sdk/testing";
 
 /** Programs that use the SDK as a user would, and are not part of it. */

@@ -22,7 +22,7 @@ interface Cost {
  * of the checkout `baseline`. Returns the medians of `runs` interleaved rounds.
  */
 export function importCosts(runs: number, baseline?: string): Table {
-  const sdk = { title: "@quorate/sdk", name: "@quorate/sdk", checkout: root };
+  const sdk = { title: "quorate", name: "quorate", checkout: root };
   const packages = [
     sdk,
     ...(baseline === undefined ? [] : [{ ...sdk, title: basename(baseline), checkout: baseline }]),

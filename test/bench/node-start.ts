@@ -4,6 +4,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:
 import { tmpdir } from "node:os";
 import { basename, dirname, join, resolve } from "node:path";
 import { assignPorts, listenFlags, PORTS_PER_NODE } from "#common/launcher/node-ports";
+import { commandOf } from "../built-checkout.ts";
 import { root } from "../cli/cli-run.ts";
 import { accepts } from "../cluster/local-cluster.ts";
 import { sleep } from "../eventually.ts";
@@ -66,7 +67,7 @@ async function unitStart(title: string, checkout: string, dir: string): Promise<
   const unit = readFileSync(join(checkout, "deploy/systemd/quorate.service"), "utf8");
   const script = /^ExecStart=sh -c '(.*)'$/m.exec(unit)?.[1]?.replaceAll("$$", "$");
   if (script === undefined) throw new Error(`the systemd unit of ${checkout} has an unknown ExecStart`);
-  const cli = join(checkout, "cli/bundle/main.js");
+  const cli = commandOf(checkout, "quorate");
   const ports = assignPorts(await freePorts(PORTS_PER_NODE));
   mkdirSync(dir, { mode: 0o700 });
   symlinkSync(cli, join(dir, "quorate"));

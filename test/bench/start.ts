@@ -33,7 +33,7 @@ export async function benchStart(args: string[]): Promise<void> {
     ["node -e 0", ["-e", "0"]],
     ["quorate --version", [CLI, "--version"]],
     ["quorate get", [CLI, "get", "/bench/start"]],
-    ["quorate get, not bundled", [join(root, "cli/dist/main.js"), "get", "/bench/start"]],
+    ["quorate get, from the sources", [join(root, "cli/src/main.ts"), "get", "/bench/start"]],
   ];
   const timesMs = new Map<string, number[]>(commands.map(([name]) => [name, []]));
   // Interleave the commands, so that background load affects them equally. The first round only warms caches.

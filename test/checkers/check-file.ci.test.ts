@@ -8,7 +8,7 @@ import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { type CheckRequest, checkFile, type FileCheckOptions, InputError } from "#checker";
 
-const JEPSEN = fileURLToPath(new URL("../../jepsen-style/dist/main.js", import.meta.url));
+const JEPSEN = fileURLToPath(new URL("../../dist/checker/main.js", import.meta.url));
 
 let directory = "";
 beforeAll(() => {

@@ -14,10 +14,7 @@ it.runIf(programs !== undefined)(
   "the example finds PostgreSQL correct, with a killed client and a crash",
   async () => {
     await installQuorate(dir, ["pg"]);
-    cpSync(
-      join(dir, "node_modules/quorate/packages/jepsen-style/examples/postgres.mjs"),
-      join(dir, "postgres.mjs"),
-    );
+    cpSync(join(dir, "node_modules/quorate/jepsen-style/examples/postgres.mjs"), join(dir, "postgres.mjs"));
     const env = { ...process.env, PGBIN: programs };
     const { status, stdout, stderr } = spawnSync(process.execPath, ["postgres.mjs"], {
       cwd: dir,

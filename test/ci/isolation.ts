@@ -36,6 +36,6 @@ function testFilesIn(root: string, folder: string): string[] {
   return readdirSync(join(root, folder), { withFileTypes: true }).flatMap((item) => {
     const path = posix.join(folder, item.name);
     if (!item.isDirectory()) return path.endsWith(".test.ts") ? [path] : [];
-    return item.name === "dist" || item.name === "node_modules" ? [] : testFilesIn(root, path);
+    return testFilesIn(root, path);
   });
 }

@@ -40,7 +40,7 @@ async function runTests(files) {
   };
 }
 
-const startsServer = (ending) => `import { runServer } from ${inTests("dist/cluster/server-run.js")};
+const startsServer = (ending) => `import { runServer } from ${inTests("cluster/server-run.ts")};
   it("starts a server", async () => {
     console.log("chatter ${ending === "" ? "of success" : "of failure"}");
     await runServer(["--name", "n1", "--no-such-flag"]);

@@ -9,13 +9,11 @@ import type { memoryTerminal } from "../../cli/test-support/memory-terminal.ts";
 import { commandTimeoutsFor } from "../cluster/long-timeouts.ts";
 import { eventually } from "../eventually.ts";
 
-/** The repository root. Works from both test/cli and its compiled copy. */
-export const root = fileURLToPath(
-  new URL(/\/dist\//.test(import.meta.url) ? "../../../" : "../../", import.meta.url),
-);
+/** The repository root. */
+export const root = fileURLToPath(new URL("../../", import.meta.url));
 
 /** The `quorate` binary, as npm links it. */
-export const CLI = join(root, "cli/bundle/main.js");
+export const CLI = join(root, "dist/cli/main.js");
 
 /** Installs a `quorate` executable in a folder, for use on PATH. */
 export function installCommand(folder: string): void {
@@ -149,21 +147,21 @@ export async function cliProcess(args: readonly string[], options: CliOptions = 
 }
 
 /**
- * Lazily loads the compiled CLI of the given checkout, and the in-memory terminal of the current checkout.
+ * Lazily loads the command line of the given checkout, and the in-memory terminal of the current checkout.
  * Loading them is slow.
  */
 export async function commandLine(
   checkout = root,
 ): Promise<{ runCli: typeof runCli; memoryTerminal: typeof memoryTerminal }> {
   const load = (...path: string[]) => import(pathToFileURL(join(...path)).href);
-  const program = await load(checkout, "cli/dist/program.js");
-  const support = await load(root, "cli/test-support/dist/memory-terminal.js");
+  const program = await load(checkout, "cli/src/program.ts");
+  const support = await load(root, "cli/test-support/memory-terminal.ts");
   return { runCli: program.runCli, memoryTerminal: support.memoryTerminal };
 }
 
 /** Loads the code behind `quorate cert`, which can also issue a certificate that has expired. */
 export function certificateIssuer(): Promise<typeof Authority> {
-  return import(pathToFileURL(join(root, "cli/dist/commands/cert/authority.js")).href);
+  return import("../../cli/src/commands/cert/authority.ts");
 }
 
 /** Whether a process with that id exists. */

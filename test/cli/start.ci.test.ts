@@ -72,9 +72,10 @@ describe("get", () => {
     const loaded = result.map(({ url }) => basename(url));
     expect(loaded).toContain("main.js");
     expect(loaded).not.toContain("protobuf.js");
-    expect(readFileSync(join(CLI, "../dist.js"), "utf8")).not.toContain(
-      "google.protobuf.FileDescriptorProto",
-    );
+    const files = result.flatMap(({ url }) => (url.includes("/dist/cli/") ? new URL(url) : []));
+    expect(
+      files.filter((each) => readFileSync(each, "utf8").includes("google.protobuf.FileDescriptorProto")),
+    ).toEqual([]);
   });
 
   it("get accepts a response with an unknown field from a later version", async () => {
@@ -86,10 +87,10 @@ describe("get", () => {
 
 it("the installed command starts in a working directory that was deleted", async () => {
   // Outside node_modules, yargs reads the working directory when it is loaded.
-  const installed = join(folder, "node_modules/@quorate/cli");
-  for (const name of ["bundle", "package.json"])
-    cpSync(join(CLI, "../..", name), join(installed, name), { recursive: true });
-  const main = join(installed, "bundle/main.js");
+  const installed = join(folder, "node_modules/quorate");
+  for (const name of ["dist/cli", "package.json"])
+    cpSync(join(CLI, "../../..", name), join(installed, name), { recursive: true });
+  const main = join(installed, "dist/cli/main.js");
   const script = 'mkdir gone && cd gone && rmdir ../gone && exec "$@" get --help';
   const { stdout } = await promisify(execFile)("sh", ["-c", script, "sh", process.execPath, main], {
     cwd: folder,

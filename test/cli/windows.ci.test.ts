@@ -22,7 +22,7 @@ const env = {
 };
 const node = (args: string[], options: object) => promisify(execFile)(process.execPath, args, options);
 const quorate = (args: string[], variables = {}) =>
-  node([join(root, "cli/bundle/main.js"), ...args], { cwd: folder, env: { ...env, ...variables } });
+  node([join(root, "dist/cli/main.js"), ...args], { cwd: folder, env: { ...env, ...variables } });
 
 it.each([
   "server --name n1 --initial-cluster n1=127.0.0.1:1 --data-dir data",
@@ -43,8 +43,8 @@ it.each([
 });
 
 it("on Windows, the SDK takes a lock in a test cluster", async () => {
-  const program = `import { connect } from "@quorate/sdk";
-    import { startCluster } from "@quorate/testing";
+  const program = `import { connect } from "quorate";
+    import { startCluster } from "quorate/testing";
     const cluster = await startCluster();
     const client = await connect(cluster.endpoints);
     await client.withLock("/a", () => console.log("held"));
@@ -75,12 +75,8 @@ it("on Windows, `edit` keeps a key's name from the shell, and `watch` ends its c
   expect(readFileSync(join(folder, "killed"), "utf8")).toBe("/t /f\n");
 });
 
-it("the bundler's plugins recognize paths with backslashes", async () => {
-  const plugins = await import(join(root, "scripts/bundle-plugins.mjs"));
-  const at = (path: string) => `C:/quorate/${path}`.replaceAll("/", "\\");
-  expect([
-    plugins.descriptors.resolveId(at("cli/dist/protobuf.js")),
-    plugins.descriptorsApart.resolveId("@bufbuild/protobuf", at("proto/dist/wire/codec.js")),
-    plugins.descriptorsApart.transform("", at("proto/dist/gen/quorate/v1/types_pb.js")),
-  ]).not.toContain(undefined);
+it("the bundler's plugin recognizes paths with backslashes", async () => {
+  const { lazyDescriptors } = await import(join(root, "scripts/lazy-descriptors.mjs"));
+  const importer = "C:/quorate/proto/src/wire/codec.ts".replaceAll("/", "\\");
+  expect(lazyDescriptors().resolveId.handler("@bufbuild/protobuf", importer)).toBeDefined();
 });

@@ -16,10 +16,10 @@ function temporaryFolder(): string {
   return folder;
 }
 
-it("the thread refuses a process of version 0.6.0 or older before it opens a file", async () => {
+it("the thread refuses a process of another version before it opens a file", async () => {
   const folder = temporaryFolder();
   const shared = () => new Int32Array(new SharedArrayBuffer(4));
-  const workerData = { file: join(folder, "state.db"), phase: shared(), busy: shared() };
+  const workerData = { file: join(folder, "state.db"), phase: shared(), busy: shared(), version: "0.5.0" };
   const worker = new Worker(join(bundle, "state-worker.js"), { workerData, execArgv: [] });
   worker.postMessage({ name: "copy", argument: { to: join(folder, "backup.db"), reserveBytes: 0 } });
   await expect(once(worker, "message")).rejects.toThrow("restart the node");
@@ -28,15 +28,18 @@ it("the thread refuses a process of version 0.6.0 or older before it opens a fil
 
 it("a node starts no thread of another version, says to restart it, and keeps serving", async () => {
   const installed = temporaryFolder();
-  cpSync(bundle, join(installed, "bundle"), { recursive: true });
-  cpSync(join(bundle, "../package.json"), join(installed, "package.json"));
+  cpSync(bundle, join(installed, "dist/server"), { recursive: true });
+  cpSync(join(bundle, "../../package.json"), join(installed, "package.json"));
   symlinkSync(join(bundle, "../../node_modules"), join(installed, "node_modules"));
-  await using cluster = await LocalCluster.start({ nodes: 1, program: join(installed, "bundle/main.js") });
+  await using cluster = await LocalCluster.start({
+    nodes: 1,
+    program: join(installed, "dist/server/main.js"),
+  });
   await using client = await cluster.connect({ session: false });
   writeFileSync(join(installed, "package.json"), '{ "version": "0.5.0" }');
   const marker = join(installed, "started");
   const worker = `process.getBuiltinModule("fs").writeFileSync(${JSON.stringify(marker)}, ""); throw 1;`;
-  writeFileSync(join(installed, "bundle/state-worker.js"), worker);
+  writeFileSync(join(installed, "dist/server/state-worker.js"), worker);
   const flags = ["--endpoints", cluster.endpoints.join()];
   const { stderr } = await cli(["snapshot", "save", join(cluster.dir, "snapshot"), ...flags]);
   expect(stderr).toMatch(/0\.5\.0 was installed .* restart the node/);

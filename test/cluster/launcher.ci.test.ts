@@ -17,8 +17,8 @@ const SERVER = `
 
 /** Launches the server and prints its PID. When its stdin ends, it pauses the server and exits. */
 const PARENT = `
-  import { LaunchedProcess } from "@quorate/common/launcher/launched-process";
-  import { serverCommand } from "@quorate/common/launcher/server-command";
+  import { LaunchedProcess } from "#common/launcher/launched-process";
+  import { serverCommand } from "#common/launcher/server-command";
   const [program, port] = process.argv.slice(1);
   const output = { kind: "stderr", onText: () => console.log(server.pid) };
   const server = new LaunchedProcess(serverCommand(program, [port], {}), { env: {}, output });

@@ -13,7 +13,7 @@ async function setUp() {
     await cluster.close();
   });
   /** Runs an application, in which `quorate` is a client. */
-  const run = (body, { load = 'await import("@quorate/sdk")', sessionTtlMs = 60_000 } = {}) => {
+  const run = (body, { load = 'await import("quorate")', sessionTtlMs = 60_000 } = {}) => {
     const program = `(async () => {
       const options = { sessionTtlMs: ${sessionTtlMs}, connectTimeoutMs: 60_000, requestTimeoutMs: 60_000 };
       const quorate = await (${load}).connect(${JSON.stringify(cluster.endpoints)}, options);
@@ -32,19 +32,16 @@ async function setUp() {
 }
 
 describe("a function under a lock", () => {
-  it.each(['await import("@quorate/sdk")', 'require("@quorate/sdk")'])(
-    "fences its writes with %s",
-    async (load) => {
-      const { run } = await setUp();
-      const body = `await quorate.withLock("/l", async (_, lock) => {
+  it.each(['await import("quorate")', 'require("quorate")'])("fences its writes with %s", async (load) => {
+    const { run } = await setUp();
+    const body = `await quorate.withLock("/l", async (_, lock) => {
       await quorate.delete(lock.path);
       await quorate.put("/data", "late").catch(({ code }) => console.log(code));
     }).catch(() => quorate.close());`;
-      const { output, exited } = run(body, { load });
-      await exited;
-      expect(output.text).toBe("FENCED\n");
-    },
-  );
+    const { output, exited } = run(body, { load });
+    await exited;
+    expect(output.text).toBe("FENCED\n");
+  });
 
   it.each([
     ["outside", "listen();", ""],

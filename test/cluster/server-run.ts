@@ -1,12 +1,12 @@
 import { appendFileSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { LaunchedProcess, type ProcessEnd } from "#common/launcher/launched-process";
 import { type Command, serverCommand } from "#common/launcher/server-command";
+import { packageFile } from "#common/package-files";
 import { eventually } from "../eventually.ts";
 
 /** The server's executable, run as an operator would. */
-export const SERVER = fileURLToPath(import.meta.resolve("@quorate/server/main"));
+export const SERVER = packageFile("dist/server/main.js");
 
 /** Options for starting a server. */
 export interface ServerRunOptions {

@@ -28,7 +28,7 @@ afterAll(() => {
 
 describe.runIf(process.platform === "linux")("without a folder for temporary files", () => {
   it("SQLite by itself fails as soon as it needs a temporary file", () => {
-    const driver = join(import.meta.dirname, "../../server/dist/storage/sqlite-driver.js");
+    const driver = join(import.meta.dirname, "../../server/src/storage/sqlite-driver.ts");
     const program = `
     const db = new (require(${JSON.stringify(driver)}).sqliteDriver())(":memory:");
     db.pragma("temp.cache_size = 1");

@@ -75,7 +75,7 @@ export class Day implements AsyncDisposable {
   #startPrograms(): void {
     this.#programs = programs.map((name) => {
       const args = [this.#cluster.endpoints.join(), name, String(this.#options.ttlMs)];
-      const program = new UserProgram("program.js", name, args, (report: Report) =>
+      const program = new UserProgram("program.ts", name, args, (report: Report) =>
         this.#journal.note(report),
       );
       void program.ended.then(({ code, said }) => {

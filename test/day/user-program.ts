@@ -2,9 +2,6 @@ import { type ChildProcess, fork } from "node:child_process";
 import { once } from "node:events";
 import { fileURLToPath } from "node:url";
 
-/** The programs run as compiled by `tsc -b`, whereas the tests run this folder's other files from source. */
-const COMPILED = new URL(/\/dist\//.test(import.meta.url) ? "./" : "../dist/day/", import.meta.url);
-
 /** Maximum number of characters kept of a program's stderr. */
 const STDERR_MAX = 10_000;
 
@@ -24,7 +21,7 @@ export class UserProgram<Report extends object> {
   /** `told` is called with each report from the program. */
   constructor(file: string, name: string, args: readonly string[], told: (report: Report) => void) {
     this.name = name;
-    this.#process = fork(fileURLToPath(new URL(file, COMPILED)), args, {
+    this.#process = fork(fileURLToPath(new URL(file, import.meta.url)), args, {
       stdio: ["ignore", "ignore", "pipe", "ipc"],
     });
     this.#process.on("message", (report: Report) => told(report));

@@ -2,25 +2,18 @@ import { spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { afterAll, describe, expect, it, vi } from "vitest";
+import { afterAll, describe, expect, it } from "vitest";
 import { nodeFlags } from "#common/node-flags";
 import { NodeProcess } from "../../cli/src/commands/dev/node-process.ts";
 import { SERVER } from "../cluster/server-run.ts";
 import { deployed } from "./program.ts";
-
-// `NodeProcess` preloads a file beside itself, which exists only in compiled form.
-vi.mock("node:child_process", async (original) => {
-  const real = await original();
-  const compiled = (args) => args.map((arg) => arg.replace("/cli/src/", "/cli/dist/"));
-  return { ...real, spawn: (file, args, options) => real.spawn(file, compiled(args), options) };
-});
 
 const textOf = (path: string): string => readFileSync(deployed(path), "utf8");
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-flags-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const program = deployed("../cli/bundle/main.js");
+const program = deployed("../dist/cli/main.js");
 symlinkSync(program, join(folder, "quorate"));
 
 /** Prints a process's flags when it exits. Like some monitoring agents, it also keeps the process alive. */

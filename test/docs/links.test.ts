@@ -1,21 +1,11 @@
-import { execFileSync } from "node:child_process";
-import { copyFileSync, existsSync, mkdtempDisposableSync, readdirSync, readFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, it } from "vitest";
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
 /** Folders that contain no project files. */
-const ignoredFolders = new Set([
-  "node_modules",
-  "dist",
-  "bundle",
-  "commonjs",
-  ".git",
-  ".quorate",
-  "jepsen-runs",
-]);
+const ignoredFolders = new Set(["node_modules", "dist", ".git", ".quorate", "jepsen-runs"]);
 
 /** Lists the files under a folder, as paths relative to the repository root. */
 function filesBelow(folder: string): string[] {
@@ -111,21 +101,6 @@ it("every runbook that a message, an alert or a page names exists", () => {
   expect(named.length).toBeGreaterThan(30);
   expect(named.filter(isDead)).toEqual([]);
 });
-
-it.each(["cli", "jepsen-style", "sdk", "sdk/testing", "server"])(
-  "the README of the package in %s names existing pages by their path in the repository",
-  (workspace) => {
-    using folder = mkdtempDisposableSync(join(tmpdir(), "quorate-readme-"));
-    copyFileSync(join(root, workspace, "package.json"), join(folder.path, "package.json"));
-    execFileSync(process.execPath, [join(root, "scripts/package-texts.mjs")], { cwd: folder.path });
-    const text = readFileSync(join(folder.path, "README.md"), "utf8");
-    const named = [...text.matchAll(/`([^`#]+)#?([^`]*)` in the repository/g)].map(
-      ([, file = "", heading = ""]) => ({ file, heading }),
-    );
-    expect(named.filter(isDead)).toEqual([]);
-    expect(text).not.toMatch(/\]\((?!https?:)/);
-  },
-);
 
 it("every document is reachable from the README", () => {
   const found = new Set(["README.md"]);

@@ -62,7 +62,7 @@ afterAll(async () => {
 
 function jepsen(args: readonly string[], variables = {}) {
   const inherited = Object.entries(process.env).filter(([name]) => !name.startsWith("QUORATE_"));
-  const child = spawn(process.execPath, [join(root, "jepsen-style/dist/main.js"), ...args], {
+  const child = spawn(process.execPath, [join(root, "dist/checker/main.js"), ...args], {
     env: { ...Object.fromEntries(inherited), ...variables },
   });
   let output = "";

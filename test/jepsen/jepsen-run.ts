@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { eventually } from "../eventually.ts";
 
-const JEPSEN = fileURLToPath(new URL("../../jepsen-style/dist/main.js", import.meta.url));
+const JEPSEN = fileURLToPath(new URL("../../dist/checker/main.js", import.meta.url));
 
 /** The fields of results.json that the tests use. */
 interface Results {

@@ -6,8 +6,8 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 import { installQuorate } from "../packages/quorate-package.ts";
 
 const dir = mkdtempSync(join(tmpdir(), "quorate-own-code-"));
-const installed = join(dir, "node_modules/quorate/packages/jepsen-style");
-const jepsen = join(installed, "dist/main.js");
+const installed = join(dir, "node_modules/quorate/jepsen-style");
+const jepsen = join(installed, "../dist/checker/main.js");
 const node = (args: string[], env = {}) =>
   spawnSync(process.execPath, args, { cwd: dir, env: { ...process.env, ...env }, encoding: "utf8" });
 

@@ -70,6 +70,6 @@ export class Certificates {
   }
 
   #cert(...args: string[]): void {
-    run(process.execPath, [join(root, "cli/bundle/main.js"), "cert", ...args, "--dir", this.#dir]);
+    run(process.execPath, [join(root, "dist/cli/main.js"), "cert", ...args, "--dir", this.#dir]);
   }
 }

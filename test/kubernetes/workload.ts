@@ -19,7 +19,7 @@ export class Workload {
    */
   async start(image: string, secrets?: { readonly tls: string; readonly token: string }): Promise<void> {
     const installation = this.#installation;
-    const program = await standaloneProgram("test/dist/kubernetes/client-pod.js");
+    const program = await standaloneProgram("test/kubernetes/client-pod.ts");
     // A ConfigMap holds at most 1 MiB.
     installation.apply("ConfigMap", "client", {
       binaryData: { "main.gz": gzipSync(program).toString("base64") },

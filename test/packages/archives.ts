@@ -8,9 +8,8 @@ import { use } from "./usage.ts";
 const run = promisify(execFile);
 
 /**
- * Installs a release's archives into empty folders under `scratch`: one for the `quorate` package and one for
- * all other packages. Tests each installation by acquiring a lock, running every command and starting a test
- * cluster.
+ * Installs each of a release's archives into an empty folder under `scratch`. Then acquires a lock and starts a test
+ * cluster with each, and runs every command.
  *
  * @param archives The path of each archive, by package name.
  */
@@ -19,34 +18,25 @@ export async function tryArchives(
   version: string,
   scratch: string,
 ): Promise<void> {
-  const installations = [
-    { name: "root", sdk: "quorate", testing: "quorate/testing" },
-    { name: "scoped", sdk: "@quorate/sdk", testing: "@quorate/testing" },
-  ];
-  for (const { name, sdk, testing } of installations) {
-    const folder = join(scratch, name);
-    const own = [...archives].filter(([each]) => (each === "quorate") === (name === "root"));
-    await install(
-      folder,
-      own.map(([, file]) => file),
-    );
-    const bin = (command: string): string => join(folder, "node_modules/.bin", command);
-    const here = { cwd: folder };
-
-    await use(ownRuntime, { server: bin("quorate"), command: bin("quorate"), programs: folder, sdk });
-    for (const command of ["quorate", "quorate-server", "quorate-jepsen"]) {
-      const { stdout } = await run(bin(command), ["--version"], here);
-      if (!stdout.includes(version)) throw new Error(`${command} --version prints ${stdout}, not ${version}`);
-    }
-    await run(bin("quorate-jepsen"), ["run", "--nemesis", "none", "--time-limit", "5", "--rate", "20"], here);
-    const program = `import { startCluster } from "${testing}"; await (await startCluster())[Symbol.asyncDispose]();`;
-    await run(process.execPath, ["--input-type=module", "-e", program], here);
-    console.log(`installed, took a lock and ran each command: ${own.map(([each]) => each).join(", ")}`);
+  for (const [sdk, archive] of archives) await install(join(scratch, sdk), [archive]);
+  const folder = join(scratch, "quorate");
+  const bin = (command: string): string => join(folder, "node_modules/.bin", command);
+  for (const sdk of archives.keys()) {
+    const programs = join(scratch, sdk);
+    await use(ownRuntime, { server: bin("quorate"), command: bin("quorate"), programs, sdk });
+    const program = `import { startCluster } from "${sdk}/testing"; await (await startCluster()).close();`;
+    await run(process.execPath, ["--input-type=module", "-e", program], { cwd: programs });
   }
+  for (const command of ["quorate", "quorate-server", "quorate-jepsen"]) {
+    const { stdout } = await run(bin(command), ["--version"]);
+    if (!stdout.includes(version)) throw new Error(`${command} --version prints ${stdout}, not ${version}`);
+  }
+  const faultTest = ["run", "--nemesis", "none", "--time-limit", "5", "--rate", "20"];
+  await run(bin("quorate-jepsen"), faultTest, { cwd: folder });
 }
 
 async function install(folder: string, files: readonly string[]): Promise<void> {
-  mkdirSync(folder);
+  mkdirSync(folder, { recursive: true });
   writeFileSync(join(folder, "package.json"), '{ "private": true }');
   await run("npm", ["install", "--ignore-scripts", "--no-audit", "--no-fund", ...files], { cwd: folder });
 }

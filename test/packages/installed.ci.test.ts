@@ -33,7 +33,7 @@ const startNode = () =>
   LocalCluster.start({
     nodes: 1,
     flags: nodeFlags,
-    program: join(installed, "packages/server/bundle/main.js"),
+    program: join(installed, "dist/server/main.js"),
   });
 
 beforeAll(async () => {
@@ -78,11 +78,9 @@ it("README's cluster starts in a project, and its commands work there", async ()
   await expectCommandsToWork(readme, project, { ...env, QUORATE_ENDPOINTS: ready.exec(printed)?.[1] });
 });
 
-it("the CommonJS builds never call import(), which Jest rejects", () => {
-  const files = ["sdk/commonjs", "testing/commonjs", "testing/bundle"].flatMap((name) => {
-    const folder = join(installed, "packages", name);
-    return readdirSync(folder).flatMap((file) => (file.endsWith(".js") ? join(folder, file) : []));
-  });
+it("the SDK's build never calls import(), which Jest rejects", () => {
+  const folder = join(installed, "dist/sdk");
+  const files = readdirSync(folder).flatMap((file) => (file.endsWith(".js") ? join(folder, file) : []));
   // A comment, or a method with that name, is no such call.
   const call = /^(?!\s*(?:\/?\*|\/\/)).*(?<![.\w])import\((?!.*\) \{$).*/gm;
   expect(files.flatMap((file) => readFileSync(file, "utf8").match(call) ?? [])).toEqual([]);
@@ -92,7 +90,7 @@ it.each(loaders)(
   "a program calls every function of every entry point, with $name",
   async ({ keyword, flags }) => {
     await using node = await startNode();
-    const args = [...flags, join(root, "test/dist/packages/calls/main.js"), keyword, ...node.endpoints];
+    const args = [...flags, join(root, "test/packages/calls/main.ts"), keyword, ...node.endpoints];
     // If this names a function that is not called, add a call to a file in `calls`.
     expect(await run(process.execPath, args, { cwd: project, timeout: HANG_MS })).toEqual({
       stdout: "",

@@ -7,7 +7,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 // Tests the versioning and release scripts on a copy of their input files, with a fake npm.
 
 const root = join(import.meta.dirname, "../..");
-const { checkTag, pack, publicPackages, publish } = await import(join(root, "scripts/release-steps.mjs"));
+const { checkTag, pack, publish } = await import(join(root, "scripts/release-steps.mjs"));
 const { version }: { version: string } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
 let copy: string;
 
@@ -43,10 +43,7 @@ describe("set-version", () => {
     const grep = ["grep", "-lwF", version, "--", "*package.json", "Dockerfile", "deploy"];
     expect(spawnSync("git", grep, { cwd: copy, encoding: "utf8" })).toMatchObject({ status: 1, stdout: "" });
     expect(git(copy, "grep", "-h", "\\.tgz", "docs")).toContain("quorate-sdk-97.8.9-rc.1.tgz");
-    expect(JSON.parse(read("package-lock.json")).packages.sdk).toMatchObject({
-      version: "97.8.9-rc.1",
-      dependencies: { "@quorate/proto": "97.8.9-rc.1" },
-    });
+    expect(JSON.parse(read("package-lock.json")).packages[""].version).toBe("97.8.9-rc.1");
     expect(setVersion(version).status).toBe(0);
     expect(git(copy, "diff", "--name-only")).toBe("");
   });
@@ -66,29 +63,12 @@ describe("set-version", () => {
 });
 
 describe("a release", () => {
-  const names = (): string[] =>
-    publicPackages(copy).map(({ manifest }: { manifest: { name: string } }) => manifest.name);
-
   /** Puts an `npm` on PATH that appends its arguments to the file `calls`, and then runs `script`. */
   function fakeNpm(script: string): void {
     mkdirSync(join(copy, "bin"));
     writeFileSync(join(copy, "bin/npm"), `#!/bin/sh\necho "$@" >> calls\n${script}\n`, { mode: 0o755 });
     vi.stubEnv("PATH", `${join(copy, "bin")}${delimiter}${process.env.PATH}`);
   }
-
-  it("a release lists the public packages in dependency order", () => {
-    const scoped = ["proto", "server", "sdk", "testing", "cli", "jepsen-style"];
-    expect(names()).toEqual(["quorate", ...scoped.map((name) => `@quorate/${name}`)]);
-  });
-
-  it.each([
-    [`"version": "${version}"`, '"version": "97.8.9"', /@quorate\/sdk is not at/],
-    [`"@quorate/proto": "${version}"`, '"@quorate/proto": "*"', /depends on @quorate\/proto \*/],
-    ['"@quorate/proto"', '"@quorate/reference"', /@quorate\/reference, which is private/],
-  ])("a release is rejected if the SDK's %s becomes %s", (from, to, message) => {
-    edit("sdk/package.json", from, to);
-    expect(names).toThrow(message);
-  });
 
   it("a release requires a tag that matches the version, and a finished changelog section", () => {
     writeFileSync(
@@ -101,14 +81,12 @@ describe("a release", () => {
     checkTag(copy, `v${version}`);
   });
 
-  it("the manifests name the repository only during packing, even if packing fails", () => {
-    fakeNpm("cp proto/package.json packed.json; exit 1");
-    const proto = publicPackages(copy).filter(({ folder }: { folder: string }) => folder === "proto");
-    expect(() => pack(copy, proto, copy, "https://example.com/a/b")).toThrow(/npm pack/);
+  it("the manifest names the repository only during packing, even if packing fails", () => {
+    fakeNpm("cp package.json packed.json; exit 1");
+    expect(() => pack(copy, copy, "https://example.com/a/b")).toThrow(/npm pack/);
     expect(JSON.parse(read("packed.json")).repository).toEqual({
       type: "git",
       url: "git+https://example.com/a/b.git",
-      directory: "proto",
     });
     expect(git(copy, "diff", "--name-only")).toBe("");
   });

@@ -10,7 +10,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { commonJsResults, runAsCommonJs } from "./commonjs.ts";
@@ -22,28 +22,7 @@ import { typeErrors } from "./type-check.ts";
 
 const run = promisify(execFile);
 const root = join(import.meta.dirname, "../..");
-/** The package's components, and their source folders. */
-const parts = {
-  proto: "proto",
-  sdk: "sdk",
-  testing: "sdk/testing",
-  server: "server",
-  cli: "cli",
-  "jepsen-style": "jepsen-style",
-};
-
-interface Manifest {
-  readonly version: string;
-  readonly files: readonly string[];
-  readonly bin: Readonly<Record<string, string>>;
-  readonly exports: Readonly<Record<string, object>>;
-  readonly dependencies: Readonly<Record<string, string>>;
-  readonly optionalDependencies: Readonly<Record<string, string>>;
-  readonly peerDependencies: Readonly<Record<string, string>>;
-}
-
-const manifestOf = (folder: string): Manifest =>
-  JSON.parse(readFileSync(join(root, folder, "package.json"), "utf8"));
+const manifest = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
 
 let folder: string;
 let installed: string;
@@ -52,7 +31,7 @@ let command: string;
 beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), "quorate-root-"));
   installed = join(folder, "node_modules/quorate");
-  command = join(installed, "packages/cli/bundle/main.js");
+  command = join(installed, "dist/cli/main.js");
   await installQuorate(folder);
 });
 
@@ -61,59 +40,18 @@ afterAll(() => {
 });
 
 describe("the package quorate", () => {
-  it("the quorate package contains exactly its components' folders and the files in its manifest", () => {
-    const { bin, exports } = manifestOf("");
-    // Only a checkout has the files of the condition `quorate-workspace`.
-    const published = JSON.stringify(exports, (key, value) =>
-      key === "quorate-workspace" ? undefined : value,
-    );
-    const named = [...Object.values(bin), ...(published.match(/\.\/packages\/[^"]+/g) ?? [])];
-    const folders = Object.entries(parts).flatMap(([name, source]) =>
-      manifestOf(source)
-        .files.filter((file) => !/^!|\.md$/.test(file))
-        .map((file) => join("packages", name, file)),
-    );
-    expect([...named, ...folders].filter((path) => !existsSync(join(installed, path)))).toEqual([]);
-    expect(readdirSync(installed).sort()).toEqual(
-      ["CHANGELOG.md", "LICENSE", "README.md", "docs", "package.json", "packages"].sort(),
-    );
-    const files = readdirSync(join(installed, "packages"), { recursive: true, encoding: "utf8" });
-    expect(files.filter((path) => /\bdist\b.*\.map$|\.tsbuildinfo$|\.test[.-]/.test(path))).toEqual([]);
+  it("the quorate package contains its commands and entry points, and no sources or tests", () => {
+    const named = Object.values<string>({ ...manifest.bin, ...manifest.exports });
+    expect(named.filter((path) => !existsSync(join(installed, path)))).toEqual([]);
+    const files = readdirSync(installed, { recursive: true, encoding: "utf8" });
+    expect(files.filter((path) => /(?<!\.d)\.tsx?$|\.test[.-]|^dist\/\./.test(path))).toEqual([]);
   });
 
   it("the quorate package contains the .proto files and their README, where that says they are", () => {
     const filesIn = (path: string) => readdirSync(path, { recursive: true, encoding: "utf8" }).sort();
-    const shipped = join(installed, "packages/proto/quorate");
+    const shipped = join(installed, "proto/quorate");
     expect(filesIn(shipped)).toEqual(filesIn(join(root, "proto/quorate")));
-    expect(readFileSync(join(shipped, "README.md"), "utf8")).toContain("node_modules/quorate/packages/proto");
-  });
-
-  it("the quorate package re-exports every entry point of its components", () => {
-    const offered = (part: keyof typeof parts): Manifest["exports"] =>
-      JSON.parse(
-        JSON.stringify(manifestOf(parts[part]).exports).replace(
-          /"\.\/(?=dist|bundle|commonjs)/g,
-          `"./packages/${part}/`,
-        ),
-      );
-    expect(manifestOf("").exports).toEqual({
-      ...offered("sdk"),
-      "./checker": offered("jepsen-style")["."],
-      "./testing": offered("testing")["."],
-    });
-  });
-
-  it("the quorate package declares its components' dependencies, with the same versions", () => {
-    const whole = manifestOf("");
-    const [proto, sdk, server] = [parts.proto, parts.sdk, parts.server].map(manifestOf);
-    const needed = [proto, sdk, manifestOf(parts["jepsen-style"])].flatMap((part) =>
-      Object.entries(part?.dependencies ?? {}),
-    );
-    expect(whole.dependencies).toEqual(
-      Object.fromEntries(needed.filter(([name]) => !name.startsWith("@quorate/"))),
-    );
-    expect(whole.optionalDependencies).toEqual(server?.optionalDependencies);
-    expect(whole.peerDependencies).toEqual(sdk?.peerDependencies);
+    expect(readFileSync(join(shipped, "README.md"), "utf8")).toContain("node_modules/quorate/proto");
   });
 
   it.each(["node16", "esnext"] as const)(
@@ -131,7 +69,7 @@ describe("the package quorate", () => {
   );
 
   it("the quorate package loads and compiles as CommonJS", async () => {
-    expect(await runAsCommonJs(folder, "quorate", "quorate/testing")).toEqual(commonJsResults);
+    expect(await runAsCommonJs(folder, "quorate")).toEqual(commonJsResults);
     const source = `import { connect } from "quorate";
       import { startCluster } from "quorate/testing";
       export const held: Promise<number> = startCluster()
@@ -140,19 +78,10 @@ describe("the package quorate", () => {
     expect(await typeErrors(source, folder, root, "node16", "main.cts")).toBe("");
   });
 
-  it("the packaged quorate-jepsen finds the other components", async () => {
-    const jepsen = join(installed, manifestOf("").bin["quorate-jepsen"] ?? "");
+  it("the packaged quorate-jepsen prints the package's version", async () => {
+    const jepsen = join(installed, manifest.bin["quorate-jepsen"] ?? "");
     const { stdout } = await run(process.execPath, [jepsen, "--version"], { cwd: folder });
-    expect(stdout.trim()).toBe(manifestOf("").version);
-    const compiled = dirname(jepsen);
-    const resolved = readdirSync(compiled, { recursive: true, encoding: "utf8" })
-      .filter((file) => file.endsWith(".js"))
-      .flatMap((file) =>
-        [...readFileSync(join(compiled, file), "utf8").matchAll(/import\.meta\.resolve\("(.+?)"/g)].map(
-          ([, specifier = ""]) => join(compiled, dirname(file), specifier),
-        ),
-      );
-    expect(resolved.sort()).toEqual([command, join(installed, "packages/server/bundle/main.js")]);
+    expect(stdout.trim()).toBe(manifest.version);
   });
 
   it("prints advice when SQLite is not installed", async () => {
@@ -167,7 +96,7 @@ describe("the package quorate", () => {
       stdout: expect.not.stringContaining("In another terminal"),
     });
     // The advice names this version.
-    expect(manifestOf("").optionalDependencies).toEqual({
+    expect(manifest.optionalDependencies).toEqual({
       "better-sqlite3": expect.stringMatching(/^13\./),
     });
   });

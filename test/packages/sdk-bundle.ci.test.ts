@@ -3,9 +3,7 @@ import { promisify } from "node:util";
 import { expect, it } from "vitest";
 import { connect } from "#sdk";
 
-const entryPoints = ["", "/grpc-resolver", "/openfeature", "/opentelemetry"].map(
-  (path) => `@quorate/sdk${path}`,
-);
+const entryPoints = ["", "/grpc-resolver", "/openfeature", "/opentelemetry"].map((path) => `quorate${path}`);
 
 /** Runs a program in a new process, and returns what it prints. */
 async function outputOf(program: string, ...flags: string[]): Promise<string> {
@@ -21,18 +19,22 @@ it.each(entryPoints)("import of %s loads no separate module of the SDK or of pro
     session.post("Debugger.enable");
   })`;
   const loaded = (await outputOf(program)).split("\n");
-  expect(loaded).toContainEqual(expect.stringContaining("/sdk/bundle/"));
-  expect(loaded.filter((url) => /\/(sdk|proto)\/dist\/|\/@bufbuild\//.test(url))).toEqual([]);
+  expect(loaded).toContainEqual(expect.stringContaining("/dist/sdk/"));
+  expect(loaded.filter((url) => /\.ts$|\/@bufbuild\//.test(url))).toEqual([]);
 });
 
-it.each(entryPoints)("the bundle of %s exports the names of the compiled module", async (name) => {
-  const program = `import("${name}").then((exported) => console.log(Object.keys(exported).join()))`;
-  expect(await outputOf(program)).toBe(await outputOf(program, "--conditions=quorate-workspace"));
+it.each(entryPoints)("the bundle of %s exports the names of its source", async (name) => {
+  const namesOf = async (specifier: string): Promise<string[]> =>
+    JSON.parse(
+      await outputOf(`import("${specifier}").then((all) => console.log(JSON.stringify(Object.keys(all))))`),
+    );
+  const [bundled, source] = await Promise.all([name, name.replace("quorate", "#sdk")].map(namesOf));
+  expect(bundled.filter((each) => each !== "default" && each !== "module.exports")).toEqual(source);
 });
 
 it.each(["await import", "require"])("a stack trace names the function and its source: %s", async (load) => {
   const program = `(async () => {
-    const { connect } = ${load}("@quorate/sdk");
+    const { connect } = ${load}("quorate");
     await connect("no:where").catch(({ stack }) => console.log(stack));
   })()`;
   expect(await outputOf(program)).toMatch(/at connect \(/);
@@ -41,7 +43,7 @@ it.each(["await import", "require"])("a stack trace names the function and its s
   );
 });
 
-it("tests import the compiled modules, which are current without bundling", async () => {
+it("tests with real servers import the bundle", async () => {
   const stack = await connect("no:where").catch((error) => error.stack);
-  expect(stack).toMatch(/dist.client.connect\.js:/);
+  expect(stack).toMatch(/dist.sdk.[\w-]+\.js:/);
 });

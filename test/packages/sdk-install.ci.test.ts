@@ -1,13 +1,5 @@
 import { execFile } from "node:child_process";
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { promisify } from "node:util";
@@ -15,9 +7,10 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { withGrowingTimeout } from "../eventually.ts";
 import { commonJsResults, runAsCommonJs } from "./commonjs.ts";
 import { installDependencies } from "./dependencies.ts";
+import { pack } from "./quorate-package.ts";
 import { typeErrors } from "./type-check.ts";
 
-// Tests the SDK and the testing package outside the repository, installed as the manual describes.
+// Tests the SDK outside the repository, installed as the manual describes.
 
 const run = promisify(execFile);
 const root = join(import.meta.dirname, "../..");
@@ -25,27 +18,16 @@ const root = join(import.meta.dirname, "../..");
 const [, instructions = ""] = readFileSync(join(root, "docs/installation.md"), "utf8").split(
   "### Only the SDK",
 );
-const documented = (/^npm pack (.+)$/m.exec(instructions)?.[1] ?? "").split(" ");
 let folder: string;
-/** The archives that the documented command creates. */
-let made: readonly string[];
+let archive: string;
 
 beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), "quorate-install-"));
-  const packed = join(folder, "packed");
-  mkdirSync(packed);
-  const pack = (args: readonly string[]) =>
-    run("npm", ["pack", ...args, "--pack-destination", packed], { cwd: root });
-  await pack(documented);
-  made = readdirSync(packed);
-  await pack(["--workspace", "@quorate/testing"]);
-  for (const name of ["proto", "sdk", "testing"]) {
-    const target = join(folder, "node_modules/@quorate", name);
-    mkdirSync(target, { recursive: true });
-    const file = readdirSync(packed).find((each) => each.startsWith(`quorate-${name}-`)) ?? "";
-    await run("tar", ["-xzf", join(packed, file), "-C", target, "--strip-components=1"]);
-  }
-  installDependencies(["@quorate/proto", "@quorate/sdk", "@quorate/testing"], folder, root);
+  archive = await pack("./dist/sdk", folder);
+  const target = join(folder, "node_modules/@quorate/sdk");
+  mkdirSync(target, { recursive: true });
+  await run("tar", ["-xzf", archive, "-C", target, "--strip-components=1"]);
+  installDependencies(["@quorate/sdk"], folder, root);
 });
 
 afterAll(() => {
@@ -63,31 +45,17 @@ const program = `
 `;
 
 describe("the SDK in a project of its own", () => {
-  it("the documented command packs the SDK as two archives with the documented names", () => {
-    const installed = /^npm install (.+\.tgz)$/m
-      .exec(instructions)?.[1]
-      ?.split(" ")
-      .map((path) => basename(path));
-    expect([...made].sort()).toEqual(installed);
+  it("the manual names the command that packs the SDK, and its archive", () => {
+    expect(instructions).toContain("npm pack ./dist/sdk\n");
+    expect(instructions).toContain(basename(archive));
   });
 
-  it.each(["proto", "sdk", "testing"])("the package includes its licence and README: %s", (name) => {
-    const at = join(folder, "node_modules/@quorate", name);
-    expect(readFileSync(join(at, "LICENSE"), "utf8")).toContain("Apache License");
-    expect(readFileSync(join(at, "CHANGELOG.md"), "utf8")).toMatch(/^## \d/m);
-    expect(readFileSync(join(at, "README.md"), "utf8")).toMatch(new RegExp(`^# @quorate/${name}\n\n.+`));
-  });
-
-  it("the SDK leaves out the compiler's output, which no application loads", () => {
-    expect(readdirSync(join(folder, "node_modules/@quorate/sdk"))).not.toContain("dist");
-  });
-
-  it("the SDK's README uses its own package name", () => {
-    for (const name of ["sdk", "testing"]) {
-      const text = readFileSync(join(folder, "node_modules/@quorate", name, "README.md"), "utf8");
-      const imported = [...text.matchAll(/ from "([^"]*quorate[^"]*)"/g)].map(([, from]) => from);
-      expect(imported).toEqual(name === "sdk" ? ["@quorate/sdk"] : ["@quorate/sdk", "@quorate/testing"]);
-    }
+  it("the package includes its README, its changelog and the licences", () => {
+    const read = (name: string) => readFileSync(join(folder, "node_modules/@quorate/sdk", name), "utf8");
+    expect(read("LICENSE")).toContain("Apache License");
+    expect(read("index.THIRD-PARTY.txt")).toContain("microdiff");
+    expect(read("CHANGELOG.md")).toMatch(/^## \d/m);
+    expect(read("README.md")).toMatch(/^# @quorate\/sdk\n/);
   });
 
   it.each([
@@ -105,22 +73,15 @@ describe("the SDK in a project of its own", () => {
     });
   });
 
-  it.each(["sdk", "testing"])("every entry point of @quorate/%s loads without require(esm)", async (name) => {
+  it("every entry point loads without require(esm)", async () => {
     const { exports } = JSON.parse(
-      readFileSync(join(folder, "node_modules/@quorate", name, "package.json"), "utf8"),
+      readFileSync(join(folder, "node_modules/@quorate/sdk", "package.json"), "utf8"),
     );
-    const program = Object.keys(exports).map((path) => `require("@quorate/${name}${path.slice(1)}");`);
+    const program = Object.keys(exports).map((path) => `require("@quorate/sdk${path.slice(1)}");`);
     // The optional peers come from the checkout.
     const env = { ...process.env, NODE_PATH: join(root, "node_modules") };
     const args = ["--no-experimental-require-module", "-e", program.join("")];
     expect(await run(process.execPath, args, { cwd: folder, env })).toEqual({ stdout: "", stderr: "" });
-  });
-
-  it("require() loads the file that a tracer without require(esm) deploys", async () => {
-    const resolved = async (...flags: string[]): Promise<string> =>
-      (await run(process.execPath, [...flags, "-p", 'require.resolve("@quorate/sdk")'], { cwd: folder }))
-        .stdout;
-    expect(await resolved()).toBe(await resolved("--no-experimental-require-module"));
   });
 
   it("an ES module can pass its client and locks to CommonJS code", async () => {
@@ -134,15 +95,15 @@ describe("the SDK in a project of its own", () => {
     expect(await typeErrors(source, folder, root, "node16")).toBe("");
   });
 
-  it("the CommonJS build works without require(esm), and its errors match those of the ES modules", async () => {
-    expect(await runAsCommonJs(folder, "@quorate/sdk", "@quorate/testing")).toEqual(commonJsResults);
+  it("the SDK works without require(esm), and import gives the same copy", async () => {
+    expect(await runAsCommonJs(folder, "@quorate/sdk")).toEqual(commonJsResults);
   });
 
-  it("the testing package starts a cluster with only the SDK installed", async () => {
+  it("a test cluster starts with only the SDK installed", async () => {
     writeFileSync(
       join(folder, "cluster.mjs"),
       `import { connect } from "@quorate/sdk";
-       import { startCluster } from "@quorate/testing";
+       import { startCluster } from "@quorate/sdk/testing";
        const cluster = await startCluster();
        const quorate = await connect(cluster.endpoints);
        console.log((await quorate.put("/a", "1")).path);

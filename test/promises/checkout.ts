@@ -2,8 +2,8 @@ import { execFileSync } from "node:child_process";
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { pathToFileURL } from "node:url";
 import type * as Sdk from "#sdk";
+import { commandOf, sdkUrlOf } from "../built-checkout.ts";
 import { root } from "../cli/cli-run.ts";
 import { unpack } from "./released.ts";
 
@@ -11,19 +11,12 @@ const git = (...args: string[]): string => execFileSync("git", args, { cwd: root
 
 /** Returns the path of a built checkout's server program. */
 export function serverOf(checkout: string): string {
-  // The first release has no bundle.
-  const folder = existsSync(join(checkout, "server", "bundle")) ? "bundle" : "dist";
-  return join(checkout, "server", folder, "main.js");
-}
-
-/** Loads a compiled module of a built checkout. */
-export function moduleOf<Module>(checkout: string, file: string): Promise<Module> {
-  return import(pathToFileURL(join(checkout, file)).href);
+  return commandOf(checkout, "quorate-server");
 }
 
 /** Loads a built checkout's SDK. */
 export function sdkOf(checkout: string): Promise<typeof Sdk> {
-  return moduleOf(checkout, "sdk/dist/index.js");
+  return import(sdkUrlOf(checkout));
 }
 
 /**
@@ -31,7 +24,7 @@ export function sdkOf(checkout: string): Promise<typeof Sdk> {
  * exit.
  */
 export function checkoutOf(version: string): string {
-  if (existsSync(serverOf(version))) return resolve(version);
+  if (existsSync(join(version, "package.json"))) return resolve(version);
   const folder = mkdtempSync(join(tmpdir(), "quorate-release-"));
   process.on("exit", () => rmSync(folder, { recursive: true, force: true }));
   console.error(`building ${version}…`);

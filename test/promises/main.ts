@@ -34,7 +34,7 @@ const work = mkdtempSync(join(tmpdir(), "quorate-promises-"));
 async function presentSurface(): Promise<Surface> {
   const node = await SingleNode.start(join(work, "empty"), []);
   try {
-    return await surfaceOf(root, node);
+    return await surfaceOf(node);
   } finally {
     await node.stop();
   }

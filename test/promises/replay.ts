@@ -1,16 +1,9 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import type * as Codec from "../../server/src/codec/command-codec.ts";
-import type * as Inspection from "../../server/src/repair/state-inspection.ts";
-import type * as Machine from "../../server/src/state-machine/index.ts";
-import type * as LogScan from "../../server/src/storage/log/log-scan.ts";
-import { root } from "../cli/cli-run.ts";
-import { moduleOf } from "./checkout.ts";
-
-const { decodeBatch } = await moduleOf<typeof Codec>(root, "server/dist/codec/command-codec.js");
-const { inspectState } = await moduleOf<typeof Inspection>(root, "server/dist/repair/state-inspection.js");
-const { StateMachine } = await moduleOf<typeof Machine>(root, "server/dist/state-machine/index.js");
-const { scanLog } = await moduleOf<typeof LogScan>(root, "server/dist/storage/log/log-scan.js");
+import { decodeBatch } from "../../server/src/codec/command-codec.ts";
+import { inspectState } from "../../server/src/repair/state-inspection.ts";
+import { StateMachine } from "../../server/src/state-machine/index.ts";
+import { scanLog } from "../../server/src/storage/log/log-scan.ts";
 
 /**
  * Applies the whole log of a recorded single node to an empty state, and reports if that does not give the

@@ -1,13 +1,13 @@
 import { once } from "node:events";
 import { createServer } from "node:net";
 import { connect } from "#sdk";
-import type { Catalogue, Command } from "../../cli/src/command.ts";
-import type { environment } from "../../cli/src/command-line/help.ts";
-import type { optionDefinitions } from "../../server/src/options/server-options.ts";
+import { loadCatalogue } from "../../cli/src/catalogue.ts";
+import type { Command } from "../../cli/src/command.ts";
+import { environment } from "../../cli/src/command-line/help.ts";
+import { optionDefinitions } from "../../server/src/options/server-options.ts";
 import { commandLine } from "../cli/cli-run.ts";
 import { longClientTimeouts } from "../cluster/long-timeouts.ts";
 import { cases } from "./cases.ts";
-import { moduleOf } from "./checkout.ts";
 import type { SingleNode } from "./node.ts";
 import { type Broken, placeOf } from "./released.ts";
 
@@ -31,26 +31,17 @@ const exitCode = { ok: 0, usage: 2 };
 const flagOf = (name: string): string => name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
 const variableOf = (name: string): string => `QUORATE_${flagOf(name).replaceAll("-", "_").toUpperCase()}`;
 
-/** Collects the public interface of the build in `root`. `node` may have any data. */
-export async function surfaceOf(root: string, node: SingleNode): Promise<Surface> {
-  const { loadCatalogue } = await moduleOf<{ loadCatalogue(): Promise<Catalogue> }>(
-    root,
-    "cli/dist/catalogue.js",
-  );
-  const help = await moduleOf<{ environment: typeof environment }>(root, "cli/dist/command-line/help.js");
-  const server = await moduleOf<{ optionDefinitions: typeof optionDefinitions }>(
-    root,
-    "server/dist/options/server-options.js",
-  );
+/** Collects the public interface of this checkout. `node` may have any data. */
+export async function surfaceOf(node: SingleNode): Promise<Surface> {
   const commands = (await loadCatalogue()).flatMap((each) => ("commands" in each ? each.commands : [each]));
-  const serverOptions = Object.keys(server.optionDefinitions);
+  const serverOptions = Object.keys(optionDefinitions);
   const metrics = await (await fetch(`${node.http}/metrics`)).text();
   return {
     commands: Object.fromEntries(commands.map((command) => [command.name, wordsOf(command)])),
     variables: [
       ...new Set([
         // One help row can name several variables, so extract all of them.
-        ...help.environment.flatMap((row) => row.join(" ").match(/\b[A-Z][A-Z_]+[A-Z]\b/g) ?? []),
+        ...environment.flatMap((row) => row.join(" ").match(/\b[A-Z][A-Z_]+[A-Z]\b/g) ?? []),
         ...serverOptions.map(variableOf),
       ]),
     ].sort(),
@@ -61,7 +52,7 @@ export async function surfaceOf(root: string, node: SingleNode): Promise<Surface
       "/metrics": (await fetch(`${node.http}/metrics`)).status,
     },
     metrics: [...new Set([...metrics.matchAll(/^# TYPE (\S+)/gm)].map(([, name = ""]) => name))].sort(),
-    output: await outputOf(root, node),
+    output: await outputOf(node),
   };
 }
 
@@ -75,8 +66,8 @@ function wordsOf({ positionals = {}, options = {} }: Command): string[] {
   ];
 }
 
-async function outputOf(root: string, node: SingleNode): Promise<Surface["output"]> {
-  const { runCli, memoryTerminal } = await commandLine(root);
+async function outputOf(node: SingleNode): Promise<Surface["output"]> {
+  const { runCli, memoryTerminal } = await commandLine();
   const client = await connect(node.endpoint, { ...longClientTimeouts, session: false });
   const { id } = await client.grantLease(600_000);
   await client.close();

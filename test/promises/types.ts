@@ -29,24 +29,17 @@ const compilerOptions = {
   exactOptionalPropertyTypes: true,
 };
 
-/**
- * Maps the entry points of the `quorate` package to their paths in a clone, where `packages/` is linked only
- * on demand.
- */
-function rootPackagePaths(): Record<string, string[]> {
-  const { exports }: { exports: Record<string, { types?: string }> } = JSON.parse(
+/** Maps the entry points of both packages to their declarations in this checkout. */
+function entryPoints(): Record<string, string[]> {
+  const { exports }: { exports: Record<string, string> } = JSON.parse(
     readFileSync(join(root, "package.json"), "utf8"),
   );
   return Object.fromEntries(
-    Object.entries(exports).flatMap(([entry, { types }]) =>
-      types === undefined
-        ? []
-        : [
-            [
-              entry.replace(".", "quorate"),
-              [join(root, types.replace("packages/", "node_modules/@quorate/"))],
-            ],
-          ],
+    Object.entries(exports).flatMap(([entry, file]) =>
+      ["quorate", "@quorate/sdk"].map((name) => [
+        entry.replace(".", name),
+        [join(root, file.replace(/js$/, "d.ts"))],
+      ]),
     ),
   );
 }
@@ -85,7 +78,7 @@ function allowNewCodes(declarations: string): void {
   const text = readFileSync(file, "utf8");
   const grown = text.replace(
     /(export type QuorateErrorCode = [^;]*);/,
-    '$1 | import("#sdk").QuorateErrorCode;',
+    '$1 | import("@quorate/sdk").QuorateErrorCode;',
   );
   writeFileSync(file, grown);
 }
@@ -180,7 +173,7 @@ export async function brokenTypes(version: string, folder: string): Promise<Brok
   writeFileSync(
     join(folder, "tsconfig.json"),
     JSON.stringify({
-      compilerOptions: { ...compilerOptions, paths: rootPackagePaths() },
+      compilerOptions: { ...compilerOptions, paths: entryPoints() },
       include: ["types.ts", "programs"],
     }),
   );

@@ -9,7 +9,7 @@ import { root } from "../cli/cli-run.ts";
 import { eventually } from "../eventually.ts";
 import { allowWarnings } from "../warnings.ts";
 
-// Tests of `@quorate/testing`, the in-process cluster for users' tests.
+// Tests of `quorate/testing`, the in-process cluster for users' tests.
 
 const open: AsyncDisposable[] = [];
 
@@ -28,7 +28,7 @@ async function start(...given: Parameters<typeof startCluster>): Promise<[TestCl
 
 /** Starts a cluster in a child process, which then runs `then` instead of closing it. */
 function run(then: string): SpawnSyncReturns<string> {
-  const program = `import { startCluster } from "@quorate/testing"; await startCluster(); ${then}`;
+  const program = `import { startCluster } from "quorate/testing"; await startCluster(); ${then}`;
   return spawnSync(process.execPath, ["--input-type=module", "--eval", program], {
     cwd: root,
     encoding: "utf8",
@@ -50,7 +50,7 @@ describe("a cluster in the process of a test", () => {
     const { revision } = await quorate.put("/a", "1", { fence: lock });
     expect(await quorate.get("/a")).toMatchObject({ modRevision: revision });
     expect(await quorate.until("/a", (entry) => entry?.text() === "1")).toBeDefined();
-    const bundle = readFileSync(join(import.meta.dirname, "../../sdk/testing/bundle/in-process.js"), "utf8");
+    const bundle = readFileSync(join(import.meta.dirname, "../../dist/sdk/in-process.js"), "utf8");
     expect(bundle).not.toContain('"better-sqlite3');
   });
 

@@ -50,7 +50,7 @@ it("the manager is assignable to TypeScript's LockManager", async () => {
   const file = join(await temporaryFolder(), "program.mts");
   await writeFile(
     file,
-    `import type { Quorate } from ${JSON.stringify(join(root, "sdk/dist/index.js"))};
+    `import type { Quorate } from ${JSON.stringify(join(root, "dist/sdk/index.js"))};
     declare const quorate: Quorate;
     const locks = quorate.lockManager("/locks/shop");
     export const standard: LockManager = locks;

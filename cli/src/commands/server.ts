@@ -1,6 +1,6 @@
 import { createRequire } from "node:module";
+import { programFile } from "#common/package-files";
 import { defineCommand } from "../command.ts";
-import { serverMainPath } from "../server-main.ts";
 
 /**
  * Lists `server` in the help. It never runs from here: main.ts hands the process over before the command line
@@ -10,7 +10,7 @@ export const server = defineCommand({
   name: "server",
   summary: "Run one node",
   details:
-    "Run `quorate server --help` to list the server's options. `quorate server --print-interpreter` prints `node` with the flags that a node needs, for start scripts. Needs @quorate/server.",
+    "Run `quorate server --help` to list the server's options. `quorate server --print-interpreter` prints `node` with the flags that a node needs, for start scripts.",
   local: true,
   examples: [
     [
@@ -27,11 +27,9 @@ export const server = defineCommand({
 
 /**
  * Runs the server in this process with its own arguments; it takes over signal handling and the exit code.
- *
- * @throws CommandFailure (usage) when it is not installed.
  */
 export function runServer(argv: readonly string[]): void {
-  const main = serverMainPath();
+  const main = programFile("server/main");
   process.argv = [process.execPath, main, ...argv];
   // The server is a CommonJS bundle, and `import` would first start the loader of ES modules.
   createRequire(import.meta.url)(main);

@@ -1,7 +1,5 @@
-import { fileURLToPath } from "node:url";
 import { nodeFlags } from "../node-flags.ts";
-
-const FOLLOW_PARENT = fileURLToPath(new URL("./follow-parent.cjs", import.meta.url));
+import { programFile } from "../package-files.ts";
 
 /** A program and its arguments. */
 export type Command = readonly [program: string, ...args: string[]];
@@ -19,5 +17,13 @@ export function serverCommand(
   env: NodeJS.ProcessEnv,
   nodeOptions: readonly string[] = [],
 ): Command {
-  return [process.execPath, ...nodeFlags(env), "--require", FOLLOW_PARENT, ...nodeOptions, program, ...flags];
+  return [
+    process.execPath,
+    ...nodeFlags(env),
+    "--require",
+    programFile("server/follow-parent"),
+    ...nodeOptions,
+    program,
+    ...flags,
+  ];
 }

@@ -1,5 +1,6 @@
 import { existsSync, statSync } from "node:fs";
 import { Worker } from "node:worker_threads";
+import { programFile } from "#common/package-files";
 import type { WorkerMessage, WorkerTask } from "./check-worker.ts";
 import { InputError, invalidArgument } from "./input-error.ts";
 import { type CheckRequest, type Progress, textsOf } from "./reading.ts";
@@ -65,7 +66,7 @@ async function checkInThread(request: CheckRequest, options: FileCheckOptions): 
   const { timeLimitMs } = options;
   const halfMib = Math.ceil((options.memoryMib ?? MEMORY_MIB.standard) / 2);
   const task: WorkerTask = { request, timeLimitMs, cacheWordsMax: halfMib * WORDS_PER_MIB };
-  const worker = new Worker(new URL("./check-worker.js", import.meta.url), {
+  const worker = new Worker(programFile("checker/check-worker"), {
     workerData: task,
     resourceLimits: {
       maxOldGenerationSizeMb: halfMib,

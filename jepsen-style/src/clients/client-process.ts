@@ -1,13 +1,13 @@
 import { type ChildProcess, fork } from "node:child_process";
 import { once } from "node:events";
-import { fileURLToPath } from "node:url";
 import { killOnExit } from "#common/launcher/kill-on-exit";
+import { programFile } from "#common/package-files";
 import { Unavailable } from "#sdk";
 import type { Workload } from "../workloads/workload.ts";
 import type { Client, ClientOptions } from "./client.ts";
 import type { ChildRequest, ChildResponse } from "./messages.ts";
 
-const MAIN = fileURLToPath(new URL("./clients-main.js", import.meta.url));
+const MAIN = programFile("checker/clients-main");
 
 /** A child process that runs some of the clients, so that they can be killed and paused. */
 export class ClientProcess {

@@ -1,8 +1,8 @@
 import { execFile } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
+import { programFile } from "#common/package-files";
 import { type ConnectOptions, connect } from "#sdk";
 import { inheritedEnvironment } from "../processes/inherited-environment.ts";
 import { FORBIDDEN, OWN_PATH } from "../workloads/forbidden.ts";
@@ -59,7 +59,7 @@ export class Certificates {
   }
 
   async #command(...args: readonly string[]): Promise<string> {
-    const program = fileURLToPath(import.meta.resolve("@quorate/cli/bundle/main.js"));
+    const program = programFile("cli/main");
     const flags = ["--dir", this.#directory, "--force"];
     const env = inheritedEnvironment();
     const { stdout } = await run(process.execPath, [program, "cert", ...args, ...flags], { env });

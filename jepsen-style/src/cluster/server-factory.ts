@@ -1,6 +1,6 @@
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { serverCommand } from "#common/launcher/server-command";
+import { programFile } from "#common/package-files";
 import type { Certificates } from "./security.ts";
 import { ServerProcess } from "./server-process.ts";
 import { UnsyncedWrites } from "./unsynced-writes.ts";
@@ -51,7 +51,7 @@ export class ServerFactory {
     return new ServerProcess({
       name,
       command: serverCommand(
-        program ?? fileURLToPath(import.meta.resolve("@quorate/server/main")),
+        program ?? programFile("server/main"),
         allFlags,
         process.env,
         unsynced === undefined ? [] : UnsyncedWrites.nodeOptions,

@@ -7,7 +7,7 @@ import { afterEach, beforeEach, expect, test } from "vitest";
 import { seededRandom } from "../random/seeded-random.ts";
 import { UnsyncedWrites } from "./unsynced-writes.ts";
 
-const RECORDER = fileURLToPath(new URL("../../dist/cluster/write-recorder.js", import.meta.url));
+const RECORDER = fileURLToPath(new URL("./write-recorder.ts", import.meta.url));
 const SECTOR_BYTES = 512;
 const SECTORS = 8;
 const SEEDS = 20;

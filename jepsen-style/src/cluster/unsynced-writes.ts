@@ -9,6 +9,7 @@ import {
   writeSync,
 } from "node:fs";
 import { join } from "node:path";
+import { programFile } from "#common/package-files";
 import type { Random } from "../random/seeded-random.ts";
 
 /** Variable that tells a server's recorder where to keep its journals. */
@@ -37,10 +38,7 @@ export class UnsyncedWrites {
   }
 
   /** Node.js options that record a server's writes. */
-  static readonly nodeOptions: readonly string[] = [
-    "--import",
-    new URL("./write-recorder.js", import.meta.url).href,
-  ];
+  static readonly nodeOptions: readonly string[] = ["--import", programFile("checker/write-recorder")];
 
   /** The environment variables that a server needs to record its writes. */
   environmentOf(name: string): Readonly<Record<string, string>> {

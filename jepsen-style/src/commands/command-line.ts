@@ -1,14 +1,12 @@
-import { readFileSync } from "node:fs";
 import yargs from "yargs";
 import { hideBin } from "yargs/helpers";
+import { installedVersion } from "#common/installed-version";
 import { InputError } from "../checks/input-error.ts";
 import { checkCommand } from "./check.ts";
 import { EXIT_CODES } from "./exit-codes.ts";
 
 // Read the version explicitly: yargs would use the package.json of the project that installed this package.
-const { version }: { version: string } = JSON.parse(
-  readFileSync(new URL("../../package.json", import.meta.url), "utf8"),
-);
+const version = installedVersion();
 
 const argv = hideBin(process.argv);
 const parser = yargs(argv)

@@ -99,7 +99,7 @@ export const runCommand: CommandModule<object, RunArguments> = {
       })
       .option("server", {
         type: "string",
-        describe: "Server program to run, such as server/bundle/main.js of another version",
+        describe: "Server program to run, such as dist/server/main.js of another version",
       })
       .option("output", {
         choices: ["human", "json"] as const,

@@ -23,10 +23,7 @@ test("a failed fault command is still healed, since it may have partly run", asy
 test("a run that exits abruptly still heals its active fault", () => {
   const directory = mkdtempSync(join(tmpdir(), "quorate-command-"));
   try {
-    const [log, nemesis] = [
-      join(directory, "done"),
-      new URL("../../dist/nemeses/command.js", import.meta.url),
-    ];
+    const [log, nemesis] = [join(directory, "done"), new URL("./command.ts", import.meta.url)];
     const program = `
       const { commandNemesis } = await import(${JSON.stringify(nemesis.href)});
       await commandNemesis("f() { echo $1 >> ${log}; }; f").strike();

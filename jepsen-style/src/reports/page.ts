@@ -1,4 +1,5 @@
 import { readFileSync } from "node:fs";
+import { packageFile } from "#common/package-files";
 import { type CheckReport, count } from "../checks/report.ts";
 import type { DialectName } from "../history/dialect.ts";
 import type { HistoryText } from "../history/event-reader.ts";
@@ -31,7 +32,7 @@ const VERDICTS: Readonly<Record<Report["verdict"], string>> = {
 };
 
 function asset(name: string): Markup {
-  return { html: readFileSync(new URL(`../../assets/${name}`, import.meta.url), "utf8") };
+  return { html: readFileSync(packageFile(`jepsen-style/assets/${name}`), "utf8") };
 }
 
 /** Renders the report for a standalone history check. */

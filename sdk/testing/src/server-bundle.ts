@@ -20,7 +20,7 @@ export interface ServerBundle {
   parseJobRecord(text: string): { lastRun?: { outcome: string; reason?: string } } | undefined;
 }
 
-/** Loads the server, which `scripts/bundle.mjs` has put beside the compiled files. */
+/** Loads the server's bundle, whose timers a test cannot replace. It exists only beside the SDK's own bundle. */
 export function loadServer(): ServerBundle {
-  return createRequire(import.meta.url)("../bundle/in-process.js");
+  return createRequire(import.meta.url)("./in-process.js");
 }

@@ -1,11 +1,11 @@
 import { execFileSync } from "node:child_process";
 import { expect, it } from "vitest";
 
-const compiled = new URL("../../dist/observability/young-generation.js", import.meta.url);
+const source = new URL("./young-generation.ts", import.meta.url);
 
 /** Returns the heap limit and young generation size, in MiB, of a process started with these flags. */
 function measure(flags: string): number[] {
-  const script = `import("${compiled}").then(async (m) => console.log("" + [v8.getHeapStatistics().heap_size_limit, await m.youngGenerationBytes()]))`;
+  const script = `import("${source}").then(async (m) => console.log("" + [v8.getHeapStatistics().heap_size_limit, await m.youngGenerationBytes()]))`;
   const output = execFileSync(process.execPath, ["-e", script], {
     env: { NODE_OPTIONS: flags },
     encoding: "utf8",

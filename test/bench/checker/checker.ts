@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { parseArgs } from "node:util";
+import { commandOf } from "../../built-checkout.ts";
 import { root } from "../../cli/cli-run.ts";
 import { inDigits, median } from "../statistics.ts";
 import { table } from "../table.ts";
@@ -61,7 +62,7 @@ export function benchChecker(args: string[]): void {
   ) => {
     if (typeof model !== "string") writeFileSync(userModel, model.source);
     return measure([
-      ...["--require", reporter, join(checkout, "jepsen-style/dist/main.js"), "check", file],
+      ...["--require", reporter, commandOf(checkout, "quorate-jepsen"), "check", file],
       ...["--model", typeof model === "string" ? model : userModel, "--time-limit", String(limitS)],
       ...(initial === undefined ? [] : ["--initial", JSON.stringify(initial)]),
     ]);

@@ -1,9 +1,9 @@
 import { existsSync } from "node:fs";
-import { resolve } from "node:path";
 import { parseArgs } from "node:util";
+import { commandOf } from "../../built-checkout.ts";
 import { root } from "../../cli/cli-run.ts";
 import { compileLibraries } from "./counted-process.ts";
-import { measure, SERVER } from "./measure.ts";
+import { measure } from "./measure.ts";
 import { callNames, roles } from "./plan.ts";
 import { countTable, functionList } from "./report.ts";
 
@@ -54,6 +54,6 @@ function chosen<Name extends string>(kind: string, list: string, known: readonly
 }
 
 function requireBuilt(checkout: string): void {
-  if (!existsSync(resolve(checkout, SERVER)))
-    throw new Error(`${checkout} has no ${SERVER}: run node scripts/prepare.mjs there`);
+  if (!existsSync(commandOf(checkout, "quorate-server")))
+    throw new Error(`${checkout} is not built: run node scripts/prepare.mjs there`);
 }

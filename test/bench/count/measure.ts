@@ -1,16 +1,13 @@
 import { once } from "node:events";
 import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join, resolve } from "node:path";
+import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { commandOf, sdkUrlOf } from "../../built-checkout.ts";
 import { freePorts } from "../../free-ports.ts";
-import { sdkUrlOf } from "../systems/sdk-url.ts";
 import { CountedProcess, ring } from "./counted-process.ts";
 import type { CallName, ClientTask, Plan, Role } from "./plan.ts";
 import type { Profile } from "./profile.ts";
-
-/** The server's program in a checkout. */
-export const SERVER = "server/bundle/main.js";
 
 const CLIENT = fileURLToPath(import.meta.resolve("./client.ts"));
 const nodes = ring.filter((name) => name !== "client");
@@ -37,7 +34,7 @@ export async function measure(checkout: string, plan: Plan, signal: AbortSignal)
       ...["--initial-cluster", nodes.map((each) => `${each}=${address(each, "peer")}`).join(",")],
       ...listeners.flatMap((listener) => [`--${listener}-listen`, address(name, listener)]),
     ];
-    return new CountedProcess(name, [resolve(checkout, SERVER), ...flags], dir, plan);
+    return new CountedProcess(name, [commandOf(checkout, "quorate-server"), ...flags], dir, plan);
   };
   await using leader = start("leader");
   await using follower = start("follower");

@@ -1,7 +1,7 @@
 import { fileURLToPath } from "node:url";
 import type { Way } from "./driver.ts";
 
-const PROGRAM = fileURLToPath(new URL("../load/program.js", import.meta.url));
+const PROGRAM = fileURLToPath(new URL("../load/program.ts", import.meta.url));
 
 /** Client label for the cases that measure only server performance. */
 export const BARE_CLIENT = "bare HTTP/2, responses not decoded";

@@ -1,5 +1,5 @@
-import { resolve } from "node:path";
 import { parseArgs } from "node:util";
+import { commandOf } from "../../built-checkout.ts";
 import { CLI } from "../../cli/cli-run.ts";
 import { markdownTable } from "../../docs/markdown-table.ts";
 import { oneOf, positive } from "../comparison/options.ts";
@@ -88,7 +88,7 @@ export async function benchFeatures(args: string[]): Promise<void> {
     { installed: await findSystem.quorate(), cli: CLI },
     ...values.baseline.map((folder) => ({
       installed: baseline(folder),
-      cli: resolve(folder, "cli/bundle/main.js"),
+      cli: commandOf(folder, "quorate"),
     })),
   ];
   if (oneOf(["etcd"], values.peers).length > 0) contenders.push({ installed: await installedEtcd() });

@@ -8,7 +8,7 @@ import type { System } from "../systems/system.ts";
 import { features, type RecipeName, type Row } from "./rows.ts";
 import type { OpenRow, Runner } from "./turns.ts";
 
-const PROGRAM = fileURLToPath(new URL("../load/recipe-program.js", import.meta.url));
+const PROGRAM = fileURLToPath(new URL("../load/recipe-program.ts", import.meta.url));
 /** A load generator that is silent for this long after the end of its slice is stuck. */
 const SILENT_MS_MAX = 120_000;
 

@@ -1,4 +1,4 @@
-// The load generator process: `node program.js quorate|etcd SCENARIO ASSIGNMENT_JSON`.
+// The load generator process: `node program.ts quorate|etcd SCENARIO ASSIGNMENT_JSON`.
 
 import type { Assignment } from "../drivers/driver.ts";
 import { etcdScenarios } from "./etcd.ts";

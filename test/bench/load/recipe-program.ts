@@ -1,4 +1,4 @@
-// The load generator of the recipes: `node recipe-program.js TARGET_JSON`. It answers each line of stdin:
+// The load generator of the recipes: `node recipe-program.ts TARGET_JSON`. It answers each line of stdin:
 //   open NAME CLIENTS DATA   connects the clients and sets up a recipe; answers `ready`, or on etcd `unsupported`
 //   run MS                   runs one slice, and answers with its result as JSON
 //   close                    removes the recipe's keys and closes its clients; answers `closed`

@@ -38,7 +38,7 @@ export type Sdk = typeof import("#sdk");
 
 /** Loads the SDK that belongs to a target. */
 export function sdkOf({ sdk }: Pick<Target, "sdk">): Promise<Sdk> {
-  return import(sdk ?? "@quorate/sdk");
+  return import(sdk ?? "quorate");
 }
 
 /** The work, the number of workers that do it, and how to clean up afterwards. */

@@ -1,5 +1,5 @@
-import { join } from "node:path";
 import { nodeFlags } from "#common/node-flags";
+import { commandOf } from "../../built-checkout.ts";
 import { CLI, root } from "../../cli/cli-run.ts";
 
 /** The name, data directory and `host:port` addresses of a node. */
@@ -43,7 +43,7 @@ const members = (nodes: readonly Place[], scheme = ""): string =>
 
 export const quorate: Product = {
   serve: (node, origin) => [
-    ...[process.execPath, ...nodeFlags(process.env), join(root, "server/bundle/main.js")],
+    ...[process.execPath, ...nodeFlags(process.env), commandOf(root, "quorate-server")],
     ...["--name", node.name, "--data-dir", node.dir],
     ...["--etcd-listen", node.etcd, "--peer-listen", node.peer, "--client-listen", node.client],
     ...["--http-listen", node.http, "--space-bytes-max", SPACE_BYTES, "--log-level", "warn"],

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { basename, resolve } from "node:path";
+import { commandOf, sdkUrlOf } from "../../built-checkout.ts";
 import { LocalCluster, type LocalClusterOptions } from "../../cluster/local-cluster.ts";
-import { sdkUrlOf } from "./sdk-url.ts";
 import { startSecuredQuorate } from "./secured-quorate.ts";
 import type { Installed, Security, System } from "./system.ts";
 
@@ -12,7 +12,7 @@ const DEFAULTS: LocalClusterOptions = { etcd: true };
  * folder.
  */
 export function baseline(checkout: string): Installed {
-  const program = resolve(checkout, "server/bundle/main.js");
+  const program = commandOf(checkout, "quorate-server");
   const sdk = sdkUrlOf(checkout);
   return {
     name: "quorate",

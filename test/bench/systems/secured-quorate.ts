@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { listenFlags } from "#common/launcher/node-ports";
 import { nodeFlags } from "#common/node-flags";
 import { connect, type Quorate } from "#sdk";
+import { commandOf } from "../../built-checkout.ts";
 import { eventuallyPasses } from "../../eventually.ts";
 import type { Access } from "../load/scenario.ts";
 import { APPLICATION, type InitNode, writeInitFolders } from "./init-folders.ts";
@@ -12,11 +13,11 @@ import type { System } from "./system.ts";
 
 /** Starts the servers of a built checkout on the folders that its `quorate init` writes. */
 export async function startSecuredQuorate(checkout: string, sdk?: string): Promise<System> {
-  const cli = join(checkout, "cli/bundle/main.js");
+  const cli = commandOf(checkout, "quorate");
   const server = [
     process.execPath,
     ...nodeFlags(process.env),
-    join(checkout, "server/bundle/main.js"),
+    commandOf(checkout, "quorate-server"),
   ] as const;
   let nodes: readonly InitNode[] = [];
   let admin = "";

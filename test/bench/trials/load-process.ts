@@ -17,7 +17,7 @@ export class LoadProcess extends LineProcess {
     endpoints: readonly string[],
     ...others: readonly (string | undefined)[]
   ): LoadProcess {
-    const program = fileURLToPath(new URL(`../load/${name}.js`, import.meta.url));
+    const program = fileURLToPath(new URL(`../load/${name}.ts`, import.meta.url));
     return new LoadProcess([
       process.execPath,
       program,

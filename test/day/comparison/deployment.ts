@@ -58,7 +58,7 @@ export class Deployment {
         ttlMs,
       };
       const program = new UserProgram<ClientReport>(
-        "comparison/clients.js",
+        "comparison/clients.ts",
         role,
         [JSON.stringify(settings)],
         (report) => deployment.#reports.push(report),

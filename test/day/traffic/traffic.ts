@@ -152,7 +152,7 @@ class Shop implements AsyncDisposable {
 
   #start(name: string, links: readonly PeerProxy[], ...args: string[]): UserProgram<Round> {
     const endpoints = links.map(({ port }) => `127.0.0.1:${port}`).join();
-    const program = new UserProgram(`traffic/${name}.js`, name, [endpoints, ...args], (round: Round) => {
+    const program = new UserProgram(`traffic/${name}.ts`, name, [endpoints, ...args], (round: Round) => {
       this.#rounds.push(round);
       for (const failure of round.failures) this.findings.add(`${this.#phase}: ${failure}`);
       if (round.values.includes("default")) this.findings.add(`${this.#phase}: the caller used a default`);

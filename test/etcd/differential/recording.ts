@@ -11,7 +11,7 @@ import { type Transcript, transcriptOf } from "./run.ts";
 import { steps } from "./steps.ts";
 
 /** The recording: a header line, then one line per sequence of steps. */
-const FILE = fileURLToPath(new URL("recording.jsonl", import.meta.url.replace("/test/dist/", "/test/")));
+const FILE = fileURLToPath(new URL("recording.jsonl", import.meta.url));
 
 const keySequences = await fc.sample(steps, { seed: 1, numRuns: 15 });
 const authSequences = await fc.sample(authSteps, { seed: 1, numRuns: 5 });

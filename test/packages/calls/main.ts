@@ -29,7 +29,7 @@ const ignored = [
 ];
 
 const [keyword, endpoint = ""] = process.argv.slice(2);
-const { exports }: { exports: Record<string, { require?: unknown }> } = JSON.parse(
+const { exports }: { exports: Record<string, string> } = JSON.parse(
   readFileSync("node_modules/quorate/package.json", "utf8"),
 );
 
@@ -42,9 +42,9 @@ const loadInProject =
 
 const tracker = new CallTracker(ignored);
 const entryPoints = new Map<string, unknown>();
-for (const [path, { require }] of Object.entries(exports)) {
+for (const path of Object.keys(exports)) {
   const name = path.replace(".", "quorate");
-  const isLoadable = keyword === "import" || require !== undefined || process.features.require_module;
+  const isLoadable = keyword === "import" || path !== "./checker" || process.features.require_module;
   if (isLoadable) entryPoints.set(name, tracker.track(await loadInProject(name)));
 }
 

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { pathToFileURL } from "node:url";
+import { commandOf, sdkUrlOf } from "../../built-checkout.ts";
 import { root } from "../../cli/cli-run.ts";
 import type { Checkouts } from "./pairing.ts";
 
@@ -11,12 +11,12 @@ import type { Checkouts } from "./pairing.ts";
 export async function problemsUnderFaults(checkouts: Checkouts): Promise<string[]> {
   const out = mkdtempSync(join(tmpdir(), "quorate-mixed-locks-"));
   const args = [
-    ...[join(checkouts.new, "jepsen-style/dist/main.js"), "run", "--nodes", "3", "--out", out],
+    ...[commandOf(checkouts.new, "quorate-jepsen"), "run", "--nodes", "3", "--out", out],
     ...["--workload", join(root, "test/promises/pairings/mixed-locks.mjs")],
     ...["--nemesis", "kill,pause,partition,client-pause"],
     ...["--concurrency", "10", "--rate", "30", "--time-limit", "60"],
   ];
-  const env = { ...process.env, OLD_SDK: pathToFileURL(join(checkouts.old, "sdk/dist/index.js")).href };
+  const env = { ...process.env, OLD_SDK: sdkUrlOf(checkouts.old) };
   const [code] = await once(spawn(process.execPath, args, { env, stdio: ["ignore", 2, 2] }), "close");
   if (code !== 0) return [`the fault tester exited with ${code}; see ${out}`];
   rmSync(out, { recursive: true });

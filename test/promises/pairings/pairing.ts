@@ -2,6 +2,7 @@ import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import type * as Sdk from "#sdk";
+import { commandOf } from "../../built-checkout.ts";
 import { LocalCluster } from "../../cluster/local-cluster.ts";
 import { sdkOf, serverOf } from "../checkout.ts";
 
@@ -86,7 +87,7 @@ export async function runCli(
     QUORATE_TIMEOUT: `${TIMEOUT_MS}ms`,
     QUORATE_CONTEXTS: join(cluster.dir, "contexts.json"),
   };
-  const program = join(checkout, "cli", "bundle", "main.js");
+  const program = commandOf(checkout, "quorate");
   return (await promisify(execFile)(process.execPath, [program, ...args], { env, timeout: TIMEOUT_MS }))
     .stdout;
 }

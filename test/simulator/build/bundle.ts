@@ -22,7 +22,7 @@ const replacedModules: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** Files replaced because the simulated disk or network does their work, or no workload uses them. */
-const version = [join(root, "server/src/version.ts"), inSimulator("platform/version.ts")] as const;
+const version = [join(root, "common/src/installed-version.ts"), inSimulator("platform/version.ts")] as const;
 const replacedFiles: ReadonlyMap<string, string> = new Map([
   [join(root, "server/src/ports/ports.ts"), inSimulator("network/ports.ts")],
   [join(root, "server/src/api/console/console.ts"), inSimulator("network/console-stub.ts")],

@@ -114,9 +114,7 @@ describe("plain files on a simulated disk", () => {
   });
 
   it("real files outside the simulated disk remain readable", () => {
-    expect(readFileSync(new URL("../../../server/package.json", import.meta.url), "utf8")).toContain(
-      "@quorate/server",
-    );
+    expect(readFileSync(new URL("../../../package.json", import.meta.url), "utf8")).toContain("quorate");
     expect(existsSync("/")).toBe(true);
   });
 });

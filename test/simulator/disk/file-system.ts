@@ -6,7 +6,7 @@ import { currentDisk, currentDiskIfAny, type SimulatedDisk } from "./simulated-d
 import { noSuch } from "./volume.ts";
 
 // Implements the subset of node:fs that the server uses, on the current process's simulated disk. Other
-// paths, such as the server's package.json, map read-only to the real file system.
+// paths, such as package.json, map read-only to the real file system.
 
 /** The real node:fs. An import would resolve to this replacement module. */
 const machine = process.getBuiltinModule("node:fs");

@@ -54,15 +54,12 @@ function isAssigned(member: string | undefined, members: readonly Mutation[]): b
 function unknownNames(all: readonly Mutation[]): string[] {
   const copy = mkdtempSync(join(tmpdir(), "quorate-mutated-"));
   onTestFinished(() => rmSync(copy, { recursive: true, force: true }));
-  const copied = ["tsconfig.base.json", "package.json"];
-  for (const workspace of ["common", "server", "sdk"])
-    copied.push(`${workspace}/src`, `${workspace}/package.json`);
-  for (const path of copied) cpSync(join(root, path), join(copy, path), { recursive: true });
-  for (const path of ["node_modules", "sdk/dist"]) symlinkSync(join(root, path), join(copy, path));
+  for (const path of ["package.json", "proto/src", "common/src", "server/src", "sdk/src"])
+    cpSync(join(root, path), join(copy, path), { recursive: true });
+  symlinkSync(join(root, "node_modules"), join(copy, "node_modules"));
   return batchesOf(all).flatMap(({ members, files }) => {
     for (const [file, text] of files) writeFileSync(join(copy, file), text);
-    const compilerOptions = { noEmit: true, composite: false, declaration: false, declarationMap: false };
-    const project = { extends: "./tsconfig.base.json", compilerOptions, files: [...files.keys()] };
+    const project = { extends: join(root, "tsconfig.json"), include: [], files: [...files.keys()] };
     writeFileSync(join(copy, "tsconfig.json"), JSON.stringify(project));
     const tsc = join(root, "node_modules/typescript/bin/tsc");
     const { stdout } = spawnSync(process.execPath, [tsc, "--pretty", "false"], {

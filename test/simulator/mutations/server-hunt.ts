@@ -105,7 +105,7 @@ function faultsFor({ violates, nemesis }: Mutation): string {
 
 /** Runs `quorate-jepsen` against the server program with these options. */
 async function judge(program: string, options: readonly string[]): Promise<Results> {
-  const command = join(root, "jepsen-style", "dist", "main.js");
+  const command = join(root, "dist/checker/main.js");
   const child = spawn(
     process.execPath,
     [command, "run", "--server", program, "--output", "json", ...options],

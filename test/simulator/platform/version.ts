@@ -1,6 +1,4 @@
 /** Replaces the package's version, which is read from a file. */
-export const VERSION = "0.0.0-simulation";
-
 export function installedVersion(): string {
-  return VERSION;
+  return "0.0.0-simulation";
 }

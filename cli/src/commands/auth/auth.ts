@@ -4,7 +4,7 @@ import { type CommandGroup, defineCommand } from "../../command.ts";
 import { CommandFailure } from "../../errors/command-failure.ts";
 import { exitCode } from "../../errors/exit-code.ts";
 import { fieldLines } from "../../output/table.ts";
-import { loadRepair } from "../../server-main.ts";
+import { loadRepair } from "../../server-repair.ts";
 import { dataDirectoryAt } from "../repair/node-folder.ts";
 import { translateErrors } from "../repair/server-errors.ts";
 import { randomToken } from "./random-token.ts";
@@ -104,7 +104,7 @@ const regain = defineCommand({
   name: "auth regain",
   summary: "Regain administrator access after losing all administrator tokens; run it on a node's machine",
   details:
-    "Stop the node before you run this command. The new token becomes valid when you restart the node, which records the event in its log and audit log. Needs @quorate/server.",
+    "Stop the node before you run this command. The new token becomes valid when you restart the node, which records the event in its log and audit log.",
   local: "prints",
   positionals: { user: { describe: "The user to make an administrator", default: "root" } },
   options: {
@@ -118,7 +118,7 @@ const regain = defineCommand({
   ],
   async run({ user, dataDir }, { output }) {
     if (dataDir === undefined) throw new CommandFailure(exitCode.usage, "auth regain: give --data-dir");
-    const repair = await loadRepair();
+    const repair = loadRepair();
     const regained = await translateErrors(async () => repair.regain(dataDirectoryAt(dataDir), user));
     output.document(
       regained,

@@ -8,7 +8,6 @@ import { CommandFailure } from "../../errors/command-failure.ts";
 import { exitCode } from "../../errors/exit-code.ts";
 import type { Colors } from "../../output/colors.ts";
 import { count } from "../../output/quantity.ts";
-import { serverMainPath } from "../../server-main.ts";
 import { listenForInterruption } from "../../signals/interruption.ts";
 import type { Terminal } from "../../terminal.ts";
 import { commandCall, optionCall } from "./command-call.ts";
@@ -22,8 +21,7 @@ import { type ClusterPlan, checkDataDir, planCluster } from "./node-plan.ts";
 export const dev = defineCommand({
   name: "dev",
   summary: "Start a local cluster and show its state; Ctrl-C stops it, and its data is kept",
-  details:
-    "Needs @quorate/server. The server's environment variables, such as QUORATE_AUDIT_LOG, apply to the nodes.",
+  details: "The server's environment variables, such as QUORATE_AUDIT_LOG, apply to the nodes.",
   local: true,
   options: {
     nodes: {
@@ -63,8 +61,6 @@ export const dev = defineCommand({
     ["quorate dev --etcd", "Also serve etcdctl and other etcd clients, on ports 7403, 7413 and 7423"],
   ],
   async run(argv, { terminal, output }) {
-    // Check this first, so that a missing server is reported before any other problem.
-    serverMainPath(argv.memory ? "memory" : "main");
     if (argv.memory) checkMemory(argv.nodes, argv.dataDir);
     const nodes = Number(argv.nodes ?? (argv.memory ? "1" : "3"));
     const port = wholeNumber("port", argv.port, 0) || (await freePort(nodes, argv.etcd === true));

@@ -1,12 +1,12 @@
 import { existsSync } from "node:fs";
 import { makeDirectory } from "#common/make-directory";
+import { programFile } from "#common/package-files";
 import { shellWord } from "#common/shell-word";
 import { type NodeLine, unreachableLine, viewOf } from "../../cluster/cluster-view.ts";
 import { fetchStatuses } from "../../cluster/node-statuses.ts";
 import { CommandFailure } from "../../errors/command-failure.ts";
 import { exitCode } from "../../errors/exit-code.ts";
 import { ignoreNewFolder } from "../../files/git-ignore.ts";
-import { serverMainPath } from "../../server-main.ts";
 import type { Display } from "./display.ts";
 import type { ClusterPlan, NodePlan } from "./node-plan.ts";
 import { NodeProcess } from "./node-process.ts";
@@ -106,7 +106,7 @@ export class LocalCluster {
   }
 
   #startNode(plan: NodePlan): void {
-    const node = new NodeProcess(plan, serverMainPath(this.#plan.inMemory ? "memory" : "main"));
+    const node = new NodeProcess(plan, programFile(this.#plan.inMemory ? "server/memory" : "server/main"));
     this.#nodes.set(plan.name, node);
     void node.ended.then((exit) => {
       if (this.#stopping.signal.aborted) return;

@@ -1,6 +1,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { closeSync, openSync, readFileSync } from "node:fs";
 import { nodeFlags } from "#common/node-flags";
+import { programFile } from "#common/package-files";
 import type { NodePlan } from "./node-plan.ts";
 
 /** The exit status of a node process. */
@@ -29,8 +30,13 @@ export class NodeProcess {
     this.plan = plan;
     const log = openSync(plan.logPath, "a");
     try {
-      const preload = new URL("./follow-parent.js", import.meta.url).href;
-      const args = [...nodeFlags(process.env), "--import", preload, server, ...plan.flags];
+      const args = [
+        ...nodeFlags(process.env),
+        "--require",
+        programFile("cli/follow-parent"),
+        server,
+        ...plan.flags,
+      ];
       this.#child = spawn(process.execPath, args, {
         stdio: ["pipe", log, log],
         // In its own process group: Ctrl-C in the terminal reaches only the parent, which stops the nodes

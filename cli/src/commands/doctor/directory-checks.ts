@@ -1,7 +1,7 @@
 import type { Finding } from "#common/health/finding";
 import { shellWord } from "#common/shell-word";
 import { bytes } from "../../output/quantity.ts";
-import { loadRepair } from "../../server-main.ts";
+import { loadRepair } from "../../server-repair.ts";
 import { dataDirectoryAt } from "../repair/node-folder.ts";
 import { translateErrors } from "../repair/server-errors.ts";
 
@@ -11,7 +11,7 @@ const DISK_FREE_BYTES_MIN = 268_435_456;
 /** Checks that a node could start with this data directory, and that enough disk space is free. */
 export async function directoryFindings(path: string): Promise<Finding[]> {
   const directory = dataDirectoryAt(path);
-  const { freeBytesOf, inspect } = await loadRepair();
+  const { freeBytesOf, inspect } = loadRepair();
   const { identity, inUse, problems } = await translateErrors(async () => inspect(directory));
   const node = identity?.name ?? directory;
   const freeBytes = freeBytesOf(directory);

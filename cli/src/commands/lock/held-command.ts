@@ -1,4 +1,6 @@
 import type { ChildProcess } from "node:child_process";
+import { pathToFileURL } from "node:url";
+import { programFile } from "#common/package-files";
 import { CommandFailure } from "../../errors/command-failure.ts";
 import { type ExitCode, exitCode, signalExitCode } from "../../errors/exit-code.ts";
 import { startFailure } from "../../errors/start-failure.ts";
@@ -41,7 +43,7 @@ export interface HeldOutcome {
  * A process that has waited for its lock may find another release's file here. Rename the file when its
  * messages change, so that such a process fails, instead of holding the lock without a job.
  */
-const guardianUrl = new URL("./guardian-process.js", import.meta.url);
+const guardianUrl = pathToFileURL(programFile("cli/guardian-process"));
 
 /**
  * Runs a command under an ownership. Resolves only after the command exits, so that the caller never releases

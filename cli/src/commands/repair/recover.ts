@@ -2,7 +2,7 @@ import type { Inspection } from "#server/repair";
 import { defineCommand } from "../../command.ts";
 import { CommandFailure } from "../../errors/command-failure.ts";
 import { exitCode } from "../../errors/exit-code.ts";
-import { loadRepair } from "../../server-main.ts";
+import { loadRepair } from "../../server-repair.ts";
 import type { Terminal } from "../../terminal.ts";
 import { missingFlags, newClusterOptions, newClusterText } from "./new-cluster.ts";
 import { dataDirectoryAt } from "./node-folder.ts";
@@ -13,7 +13,7 @@ export const recover = defineCommand({
   name: "recover",
   summary: "Create a one-member cluster from a surviving member's data, after the quorum is permanently lost",
   details:
-    "Use this when too few members are left to ever elect a leader again; `quorate runbook quorum-lost` has every step. The new cluster contains every entry of the survivor's log, acknowledged or not. Entries that only the lost members had are lost, so choose the survivor whose last entry has the highest term and then the highest index, as `quorate inspect` shows. Its files are not changed. Never start an old member again. Needs @quorate/server.",
+    "Use this when too few members are left to ever elect a leader again; `quorate runbook quorum-lost` has every step. The new cluster contains every entry of the survivor's log, acknowledged or not. Entries that only the lost members had are lost, so choose the survivor whose last entry has the highest term and then the highest index, as `quorate inspect` shows. Its files are not changed. Never start an old member again.",
   local: "prints",
   options: {
     from: {
@@ -39,7 +39,7 @@ export const recover = defineCommand({
     if (from === undefined || to === undefined || name === undefined || peerAddress === undefined) {
       throw missingFlags("recover", { from, to, name, "peer-address": peerAddress });
     }
-    const repair = await loadRepair();
+    const repair = loadRepair();
     const made = await translateErrors(() =>
       repair.recover(
         { from: dataDirectoryAt(from), to: dataDirectoryAt(to), inPlace, name, peerAddress, force },

@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
-import { join, posix } from "node:path";
+import { posix } from "node:path";
+import { packageFile } from "#common/package-files";
 import { defineCommand } from "../../command.ts";
 import { tableLines } from "../../output/table.ts";
-import { runbooksFolder } from "../../runbooks-folder.ts";
 
 /** The runbook pages, in the order of `docs/troubleshooting.md`. */
 export const runbookPages = [
@@ -62,7 +62,7 @@ function withPreparation(page: string): string {
 
 function pageText(name: string): string {
   return (
-    readFileSync(join(runbooksFolder, `${name}.md`), "utf8")
+    readFileSync(packageFile(`docs/runbooks/${name}.md`), "utf8")
       // Rewrite Markdown links, which cannot be followed in a terminal.
       .replace(/\[([^\]]+)\]\(([a-z-]+)\.md[^)]*\)/g, "$1 (`quorate runbook $2`)")
       .replace(

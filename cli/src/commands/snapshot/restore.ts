@@ -1,6 +1,6 @@
 import { wholeNumber } from "../../arguments/whole-number.ts";
 import { defineCommand } from "../../command.ts";
-import { loadRepair } from "../../server-main.ts";
+import { loadRepair } from "../../server-repair.ts";
 import { dataText, missingFlags, newClusterOptions, newClusterText } from "../repair/new-cluster.ts";
 import { dataDirectoryAt } from "../repair/node-folder.ts";
 import { translateErrors } from "../repair/server-errors.ts";
@@ -15,7 +15,7 @@ export const snapshotRestore = defineCommand({
   name: "snapshot restore",
   summary: "Create the data directory of a new cluster from a snapshot",
   details:
-    "Works offline. Stop all nodes, restore on each, and start them. The node whose name sorts first in --initial-cluster starts the new cluster, and with --auto-replace the others join it. You can also restore only one node, with --only-node: start it without --join, and without --initial-cluster unless it has --auto-replace, and add the others with `quorate member add`. Keys keep their versions and revisions, and leases, quotas, users and tokens are restored: credentials that were revoked after the snapshot become valid again. The cluster gets a new history ID, and fencing tokens higher than all earlier ones; earlier revisions count as compacted. Needs @quorate/server.",
+    "Works offline. Stop all nodes, restore on each, and start them. The node whose name sorts first in --initial-cluster starts the new cluster, and with --auto-replace the others join it. You can also restore only one node, with --only-node: start it without --join, and without --initial-cluster unless it has --auto-replace, and add the others with `quorate member add`. Keys keep their versions and revisions, and leases, quotas, users and tokens are restored: credentials that were revoked after the snapshot become valid again. The cluster gets a new history ID, and fencing tokens higher than all earlier ones; earlier revisions count as compacted.",
   local: "prints",
   positionals: { file: { describe: "The snapshot; - for stdin", required: true, completes: "file" } },
   options: {
@@ -44,7 +44,7 @@ export const snapshotRestore = defineCommand({
     }
     const raisedBy = wholeNumber("raise-by", raiseBy, 1);
     const options = { from: file, to: dataDirectoryAt(to), inPlace, name, peerAddress, raisedBy };
-    const repair = await loadRepair();
+    const repair = loadRepair();
     const made = await withSourceInErrors(file, () =>
       translateErrors(() =>
         repair.restoreSnapshot({ ...options, isOnlyNode: onlyNode }, readPieces(file, terminal)),

@@ -1,7 +1,7 @@
 import { SnapshotReader, snapshotBytes } from "#common/backup/snapshot-file";
 import { defineCommand } from "../../command.ts";
 import { ago, bytes } from "../../output/quantity.ts";
-import { loadRepair } from "../../server-main.ts";
+import { loadRepair } from "../../server-repair.ts";
 import { translateErrors } from "../repair/server-errors.ts";
 import { readPieces, withSourceInErrors } from "./snapshot-input.ts";
 
@@ -10,7 +10,7 @@ export const snapshotVerify = defineCommand({
   name: "snapshot verify",
   summary: "Check the integrity of a snapshot, and show its origin",
   details:
-    "Verifies the file's checksum, and every row of its state. That takes little memory, and as much space in TMPDIR as the file. Without @quorate/server or that space, it warns and verifies only the checksum. Exits with 1 if the file is truncated or corrupt.",
+    "Verifies the file's checksum, and every row of its state. That takes little memory, and as much space in TMPDIR as the file. Without SQLite or that space, it warns and verifies only the checksum. Exits with 1 if the file is truncated or corrupt.",
   local: "prints",
   positionals: { file: { describe: "The snapshot; - for stdin", required: true, completes: "file" } },
   examples: [["quorate snapshot verify nightly.snapshot", "Show the snapshot's size, revision and date"]],
@@ -47,14 +47,11 @@ export const snapshotVerify = defineCommand({
 async function verifyState(from: string, pieces: AsyncIterator<Uint8Array>): Promise<string | undefined> {
   // This iterator has no `return` method, so that a failure does not close the input.
   const borrowed = { [Symbol.asyncIterator]: () => ({ next: () => pieces.next() }) };
-  let isLoaded = false;
   try {
-    const repair = await loadRepair();
-    isLoaded = true;
-    if (await repair.verifySnapshot(from, borrowed)) return undefined;
+    if (await loadRepair().verifySnapshot(from, borrowed)) return undefined;
     return "the version that saved it did not count its rows: restore it to be sure";
   } catch (error) {
-    if (error instanceof Error && (!isLoaded || isMachineLimitation(error))) return error.message;
+    if (error instanceof Error && isMachineLimitation(error)) return error.message;
     throw error;
   }
 }

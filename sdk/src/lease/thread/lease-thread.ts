@@ -1,4 +1,5 @@
 import { existsSync } from "node:fs";
+import { format, parse } from "node:path";
 import { Worker, type WorkerOptions } from "node:worker_threads";
 import type { EndpointPool } from "../../endpoints/endpoint-pool.ts";
 import type { TlsOptions } from "../../endpoints/tls-source.ts";
@@ -39,13 +40,13 @@ export interface LeaseThreadData extends LeaseThreadUpdate, ClockReading {
 /** The delay before restarting a thread that has exited, in milliseconds, since the cause may persist. */
 const REPLACE_AFTER_MS = 1_000;
 
-/** Returns the URL of the worker thread's script. */
-function program(): URL {
-  const [name, beside] = ["./lease-thread-worker.js", import.meta.url];
-  const url = URL.canParse(name, beside) ? new URL(name, beside) : undefined;
-  if (url !== undefined && existsSync(url)) return url;
+/** Returns the path of the worker thread's script, which is beside this file as a source and in the bundle. */
+function program(): string {
+  const { dir, ext } = parse(import.meta.filename);
+  const path = format({ dir, name: "lease-thread-worker", ext });
+  if (dir !== "" && existsSync(path)) return path;
   throw new Internal(
-    "connect: options.busyForMs: cannot find the worker thread's script next to the SDK; if you bundle the application, mark @quorate/sdk as external",
+    "connect: options.busyForMs: cannot find the worker thread's script next to the SDK; if you bundle the application, mark the SDK as external",
   );
 }
 

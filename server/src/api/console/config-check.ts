@@ -1,5 +1,6 @@
 import { once } from "node:events";
 import { Worker } from "node:worker_threads";
+import { programFile } from "#common/package-files";
 import { RequestError } from "../../operations/errors.ts";
 
 /** Time limit (milliseconds) and heap limit (megabytes) for one validation. */
@@ -31,7 +32,7 @@ export async function checkConfig(check: ConfigCheck): Promise<readonly string[]
   if (running >= RUNNING_MAX) {
     throw new RequestError("OVERLOADED", "this node is validating other configurations: try again");
   }
-  const worker = new Worker(new URL("./config-check-worker.js", import.meta.url), {
+  const worker = new Worker(programFile("server/config-check-worker"), {
     workerData: check,
     execArgv: [],
     resourceLimits: { maxOldGenerationSizeMb: HEAP_MB_MAX },

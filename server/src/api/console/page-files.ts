@@ -1,9 +1,10 @@
 import { createHash } from "node:crypto";
 import { readdir, readFile } from "node:fs/promises";
 import type { IncomingMessage, ServerResponse } from "node:http";
-import { fileURLToPath } from "node:url";
+import { join } from "node:path";
 import { promisify } from "node:util";
 import { gzip } from "node:zlib";
+import { packageFile } from "#common/package-files";
 
 const types: Readonly<Record<string, string>> = {
   html: "text/html; charset=utf-8",
@@ -19,15 +20,6 @@ const policy = [
   ...["base-uri 'none'", "form-action 'none'", "frame-ancestors 'none'"],
   ...["require-trusted-types-for 'script'", "trusted-types 'none'"],
 ].join("; ");
-
-/**
- * Where to look for the page's files: next to the bundle or, when running unbundled, in the output of `npm
- * run build`.
- */
-const folders = [
-  new URL("./console/", import.meta.url),
-  new URL("../../../bundle/console/", import.meta.url),
-];
 
 interface PageFile {
   readonly type: string;
@@ -72,25 +64,23 @@ export class PageFiles {
   }
 }
 
+/** A server that runs from its sources has the page only after `npm run build`. */
 async function readFiles(): Promise<ReadonlyMap<string, PageFile>> {
-  for (const folder of folders) {
-    const names = await readdir(folder, { recursive: true }).catch(() => []);
-    const files = names.flatMap((name) => {
-      const type = types[name.slice(name.lastIndexOf(".") + 1)];
-      const address = name.replaceAll("\\", "/");
-      return type === undefined ? [] : [readPageFile(new URL(address, folder), address, type)];
-    });
-    if (files.length > 0) return new Map(await Promise.all(files));
-  }
-  return new Map();
+  const folder = packageFile("dist/server/console");
+  const names = await readdir(folder).catch(() => []);
+  const files = names.flatMap((name) => {
+    const type = types[name.slice(name.lastIndexOf(".") + 1)];
+    return type === undefined ? [] : [readPageFile(join(folder, name), name, type)];
+  });
+  return new Map(await Promise.all(files));
 }
 
 async function readPageFile(
-  url: URL,
+  path: string,
   name: string,
   type: string,
 ): Promise<readonly [name: string, file: PageFile]> {
-  const bytes = await readFile(fileURLToPath(url));
+  const bytes = await readFile(path);
   const tag = `"${createHash("sha256").update(bytes).digest("base64url")}"`;
   return [name, { type, bytes, compressed: await promisify(gzip)(bytes), tag }];
 }

@@ -1,14 +1,14 @@
-import { installedVersion } from "../../version.ts";
+import { installedVersion } from "#common/installed-version";
 import { CopyUnavailable } from "../errors.ts";
 import { isMissingPath } from "../file-presence.ts";
 
 /**
- * Checks that the installed program is the one that this process runs, which is `running`; versions up to
- * 0.6.0 do not tell their threads. A thread is loaded from the installed files. One of another version could
+ * Checks that the installed program is the one that this process runs, which is `running`.
+ * A thread is loaded from the installed files. One of another version could
  * load a second copy of SQLite, which sees none of the first one's locks and deletes its write-ahead log.
  * @throws CopyUnavailable if another version was installed since the process started.
  */
-export function requireSameVersion(running: string | undefined): void {
+export function requireSameVersion(running: string): void {
   let installed = "";
   try {
     installed = installedVersion();

@@ -9,12 +9,8 @@ import { tryNodeClient } from "./by-node.ts";
 
 const run = promisify(execFile);
 
-/** The source folder of the test programs in other languages, which the TypeScript build does not copy. */
-const sources = new URL(
-  /\/dist\//.test(import.meta.url) ? "../../../../etcd/ecosystem/clients/" : "./",
-  import.meta.url,
-);
-export const source = (name: string): string => fileURLToPath(new URL(name, sources));
+/** Returns the path of a test program in another language. */
+export const source = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
 
 /** The directory where Debian installs Go package sources. */
 const GO_PATH = "/usr/share/gocode";
