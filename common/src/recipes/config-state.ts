@@ -36,12 +36,13 @@ export interface StoredSchema {
 
 /**
  * Reads the entries of the subtree, and ignores those that are neither documents nor versions. A reader that
- * passes the same `parsed` for each state parses only the documents that have changed.
+ * passes the same `parsed` for each state parses only the documents that were written, and gets the same objects
+ * for the others.
  */
 export function readStoredState(
   paths: Readonly<ConfigPaths>,
   entries: readonly ConfigEntry[],
-  parsed = new WeakMap<ConfigEntry, unknown>(),
+  parsed = new WeakMap<ConfigEntry, StoredDocument>(),
 ): StoredState {
   const documents = new Map<string, StoredDocument>();
   const issues: SchemaIssue[] = [];
@@ -53,11 +54,11 @@ export function readStoredState(
     const name = paths.documentAt(path);
     if (name === undefined) continue;
     try {
-      if (!parsed.has(entry)) parsed.set(entry, entry.json());
+      if (!parsed.has(entry)) parsed.set(entry, { value: entry.json(), modRevision });
     } catch (error) {
       issues.push({ document: name, path: [], message: String(error) });
     }
-    documents.set(name, { value: parsed.get(entry), modRevision });
+    documents.set(name, parsed.get(entry) ?? { value: undefined, modRevision });
     revision = Math.max(revision, modRevision);
   }
   const versions = new StoredVersions(paths, entries);

@@ -50,7 +50,7 @@ export class StoredVersions implements Iterable<ConfigVersion> {
 
   /** The paths of the versions other than the newest `count`. */
   pathsBeyond(count: number): string[] {
-    return this.#keys.slice(count).flatMap(([entry]) => (versionOf(entry, 0) ? entry.path : []));
+    return this.#keys.flatMap(([entry]) => (isWellFormed(entry) ? entry.path : [])).slice(count);
   }
 
   /** The last revision at which a version was written, if that is later than `revision`. */
@@ -60,13 +60,21 @@ export class StoredVersions implements Iterable<ConfigVersion> {
         ({ path, modRevision }) => modRevision > revision && this.#paths.versionNumber(path) !== undefined,
       )
       .sort((a, b) => b.modRevision - a.modRevision)
-      .find((entry) => versionOf(entry, 0))?.modRevision;
+      .find(isWellFormed)?.modRevision;
   }
 
   get #keys(): readonly (readonly [entry: ConfigEntry, revision: number])[] {
     this.#ordered ??= [...this.#paths.versionRevisions(this.#entries)];
     return this.#ordered;
   }
+}
+
+/** The entries that are known to be versions. Otherwise a publisher would parse all of them each time. */
+const wellFormed = new WeakSet<ConfigEntry>();
+
+function isWellFormed(entry: ConfigEntry): boolean {
+  if (!wellFormed.has(entry) && versionOf(entry, 0) !== undefined) wellFormed.add(entry);
+  return wellFormed.has(entry);
 }
 
 /** Parses a stored version. Returns undefined if the entry is not a version. */

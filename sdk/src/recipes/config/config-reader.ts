@@ -1,6 +1,12 @@
 import diff from "microdiff";
 import { valuesAfter } from "#common/recipes/config-publication";
-import { keptValues, readStoredState, type StoredState, type Values } from "#common/recipes/config-state";
+import {
+  keptValues,
+  readStoredState,
+  type StoredDocument,
+  type StoredState,
+  type Values,
+} from "#common/recipes/config-state";
 import { type ConfigEntry, ConfigPaths } from "#common/recipes/configurations";
 import type { ReaderSnapshot } from "#common/recipes/reader-snapshots";
 import { HistoryChanged, Internal, InvalidDocument } from "../../errors/quorate-error.ts";
@@ -10,7 +16,7 @@ import { notifyAll } from "../../process/notify-all.ts";
 import { warn } from "../../process/warning.ts";
 import type { Cache } from "../cache/cache.ts";
 import { Freshness } from "../cache/freshness.ts";
-import { type Accepted, type Documents, issuesShown, type Schemas, validated } from "./schemas.ts";
+import { type Documents, issuesShown, type Schemas, validated } from "./schemas.ts";
 
 /** A valid state of a configuration: all of its documents as they were at one revision. */
 export interface ConfigState<Of extends Schemas> {
@@ -34,9 +40,9 @@ export class ConfigReader<Of extends Schemas> {
   readonly #path: string;
   readonly #paths: ConfigPaths;
   readonly #schemas: Of;
-  /** With these two, a document is parsed and validated only when it has changed. */
-  readonly #parsed = new WeakMap<ConfigEntry, unknown>();
-  readonly #accepted: Accepted = new Map();
+  /** With these two, a document is parsed and validated only when it was written. */
+  readonly #parsed = new WeakMap<ConfigEntry, StoredDocument>();
+  readonly #validated = new WeakMap<StoredDocument, unknown>();
   /** The values that stand in for the documents that a new history lacks. */
   #kept: Values = new Map();
   #current: ReadState<Of> | undefined;
@@ -127,8 +133,13 @@ export class ConfigReader<Of extends Schemas> {
     const isEmptyNewHistory = this.#kept.size > 0 && stored.documents.size === 0;
     if (isEmptyNewHistory) return;
     const values = new Map([...this.#kept, ...valuesAfter(stored)]);
-    const { documents, issues } = await validated(this.#schemas, values, stored.issues, this.#accepted);
+    const known = new Map<string, unknown>();
+    for (const [name, each] of stored.documents) {
+      if (this.#validated.has(each)) known.set(name, this.#validated.get(each));
+    }
+    const { documents, issues } = await validated(this.#schemas, values, stored.issues, known);
     if (issues === undefined) {
+      for (const [name, each] of stored.documents) this.#validated.set(each, documents[name]);
       this.#acceptValid(stored, { documents, revision: stored.revision, history, values });
       return;
     }

@@ -68,6 +68,31 @@ describe("a configuration", () => {
     expect(reader.documents.database).toBe(database);
   });
 
+  it("validates a document again that was written with the same value", async () => {
+    const client = await open();
+    await client.put("/c/file", '"secret.txt"');
+    let validations = 0;
+    const config = await client.config("/c", {
+      file: v.pipe(
+        v.string(),
+        v.transform(() => ++validations),
+      ),
+    });
+    await client.put("/c/file", '"secret.txt"');
+    await eventually(() => config.documents.file === 2);
+  });
+
+  it("does not count malformed versions among those that it keeps", async () => {
+    const { client, config } = await published();
+    for (let requests = 0; requests < configBounds.versionsMax; requests++)
+      await config.publish({ limits: { requests } });
+    const { revision } = await client.put(`/c/.versions/after-${config.versions()[2].revision}`, "redacted");
+    await client.put("/c/limits", JSON.stringify(first.limits));
+    await eventually(() => config.revision > revision);
+    for (const requests of [1, 2]) await config.publish({ limits: { requests } });
+    expect(config.versions()).toHaveLength(configBounds.versionsMax);
+  });
+
   it("does not publish what the application has changed in a document that it read", async () => {
     const { client } = await published();
     const config = await client.config("/c", { limits: v.any(), database: v.any() });

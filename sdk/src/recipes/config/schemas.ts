@@ -23,41 +23,34 @@ export type Validated<Of extends Schemas> =
   | { readonly documents: Documents<Of>; readonly issues?: undefined }
   | { readonly documents?: undefined; readonly issues: readonly DocumentIssue[] };
 
-/** For each document, the last value that its schema accepted, and what the schema made of it. */
-export type Accepted = Map<string, { readonly value: unknown; readonly document: unknown }>;
-
 /**
  * Validates each document. A missing one is passed to its schema as undefined, so that the schema can have a
- * default. `unreadable` has the issues of those that are not valid JSON. A value in `accepted` is not
- * validated again.
+ * default. `unreadable` has the issues of those that are not valid JSON. `known` has the results for those that
+ * need not be validated again.
  */
 export async function validated<Of extends Schemas>(
   schemas: Of,
   given: ReadonlyMap<string, unknown>,
   unreadable: readonly DocumentIssue[] = [],
-  accepted: Accepted = new Map(),
+  known: ReadonlyMap<string, unknown> = new Map(),
 ): Promise<Validated<Of>> {
   const documents: Record<string, unknown> = {};
   const issues: DocumentIssue[] = [];
   for (const [name, schema] of Object.entries(schemas)) {
-    const known = unreadable.find(({ document }) => document === name);
-    if (known !== undefined) {
-      issues.push(known);
+    const issue = unreadable.find(({ document }) => document === name);
+    if (issue !== undefined) {
+      issues.push(issue);
       continue;
     }
-    const value = given.get(name);
-    const last = accepted.get(name);
-    if (last !== undefined && last.value === value) {
-      documents[name] = last.document;
+    if (known.has(name)) {
+      documents[name] = known.get(name);
       continue;
     }
     try {
-      const result: SchemaResult = await schema["~standard"].validate(value);
+      const result: SchemaResult = await schema["~standard"].validate(given.get(name));
       if (result === undefined) throw new Error("the schema returned no result");
-      if (result.issues === undefined) {
-        documents[name] = result.value;
-        accepted.set(name, { value, document: result.value });
-      } else issues.push(...result.issues.map((issue) => issueOf(name, issue)));
+      if (result.issues === undefined) documents[name] = result.value;
+      else issues.push(...result.issues.map((issue) => issueOf(name, issue)));
     } catch (error) {
       // An exception or a missing result from a schema counts as a validation issue.
       issues.push({ document: name, path: [], message: String(error) });

@@ -114,17 +114,23 @@ describe("transact", () => {
     expect(gets).toHaveLength(2);
   });
 
-  it("transact() reads again after a long pause, instead of committing on an outdated state", async () => {
-    using _longest = vi.spyOn(Math, "random").mockReturnValue(0.99);
-    const reads: number[] = [];
-    await client.transact(async (tx) => {
-      await tx.get("/n");
-      reads.push(node.operations.filter(({ operation }) => operation.case === "get").length);
-      if (reads.length <= 2) await other.put("/n", "x");
-      tx.put("/n", "y");
-    });
-    expect(reads).toEqual([1, 1, 2]);
-  });
+  it.each([
+    { keys: ["/n"], expected: [1, 1, 2] },
+    { keys: ["/n", "/m"], expected: [2, 2, 2] },
+  ])(
+    "after a long pause, transact() reads again only if that takes one request: $keys",
+    async ({ keys, expected }) => {
+      using _longest = vi.spyOn(Math, "random").mockReturnValue(0.99);
+      const reads: number[] = [];
+      await client.transact(async (tx) => {
+        for (const key of keys) await tx.get(key);
+        reads.push(node.operations.filter(({ operation }) => operation.case === "get").length);
+        if (reads.length <= 2) await other.put("/n", "x");
+        tx.put("/n", "y");
+      });
+      expect(reads).toEqual(expected);
+    },
+  );
 
   it("detects a conflict when a key that was read as missing is created", async () => {
     const found = await client.transact(async (tx) => {

@@ -105,8 +105,9 @@ export async function transact<Result>(
         if (await place.queueFor(changedKey(outcome, spec))) {
           snapshot = place.inheritedSnapshot;
           if (snapshot !== undefined) pauseMs = 0;
-        } else if (pauseMs <= tookMs) {
-          // After a longer pause, another client has probably committed, and a read costs less than a conflict.
+        } else if (pauseMs <= tookMs || outcome.results.length > 1) {
+          // After a longer pause, another client has probably committed. Reading one key again then costs less
+          // than a conflict, but several keys may take a round trip each.
           snapshot = snapshotOf(outcome, spec);
         }
       } catch (error) {
