@@ -2,6 +2,7 @@
 // scripts/lazy-descriptors.mjs.
 import {
   createRegistry,
+  type DescFile,
   type DescMessage,
   type Message,
   fromBinary as read,
@@ -12,7 +13,7 @@ import * as native from "../index.ts";
 
 const types = createRegistry(
   ...[...Object.values(native), ...Object.values(etcd)].filter(
-    (each) => "kind" in each && each.kind === "file",
+    (each): each is DescFile => typeof each === "object" && "kind" in each && each.kind === "file",
   ),
 );
 
