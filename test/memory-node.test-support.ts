@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { type Server, ServerCredentials } from "@grpc/grpc-js";
 import { pino } from "pino";
-import { NEWEST_LEVEL } from "../common/src/feature-levels.ts";
+import { NEWEST_LEVEL } from "#common/feature-levels";
 import { makeFolder, removeFolder } from "../sdk/testing/src/folder.ts";
 import { ClientServices } from "../server/src/client-services.ts";
 import { establishIdentity, recordStart, withNewStart } from "../server/src/node/bootstrap/identity.ts";

@@ -261,7 +261,7 @@ function relativeProblem(path: string, workspace: string, { specifier }: Import)
   const target = posix.normalize(posix.join(posix.dirname(path), specifier));
   if (
     insiders.some((folder) => path.startsWith(folder)) &&
-    /^(?:server|sdk|cli)\/(?:src|test-support)\//.test(target)
+    /^(?:server|sdk|sdk\/testing|cli)\/(?:src|test-support)\//.test(target)
   )
     return undefined;
   // It generates the reference of models, workloads and faults from their lists.
