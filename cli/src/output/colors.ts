@@ -1,4 +1,4 @@
-import pc from "picocolors";
+import { styleText } from "node:util";
 import type { Terminal } from "../terminal.ts";
 import { ownSequence } from "./control-characters.ts";
 
@@ -18,10 +18,12 @@ export function colorsFor(
   choice: ColorChoice,
   { interactive, env }: Pick<Terminal, "interactive" | "env">,
 ): Colors {
-  const colors = pc.createColors(choice === "auto" ? isWanted(interactive, env) : choice === "always");
+  const isOn = choice === "auto" ? isWanted(interactive, env) : choice === "always";
   const painters = styles.map((style) => {
     // Only the sequences around the text are the program's own.
-    const [open, close] = ownSequence(colors[style](" ")).split(" ");
+    const [open, close] = ownSequence(isOn ? styleText(style, " ", { validateStream: false }) : " ").split(
+      " ",
+    );
     return [style, (text: string) => `${open}${text}${close}`];
   });
   return Object.fromEntries(painters);

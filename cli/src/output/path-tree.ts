@@ -33,11 +33,12 @@ export function pathTree(root: string, places: Iterable<Pick<ListedNode, "path" 
     let path = root === "/" ? "" : root;
     for (const name of key.slice(prefix.length).split("/")) {
       path = `${path}/${name}`;
-      let child = place.children.get(name);
-      if (child === undefined) {
-        child = { name, path, entry: undefined, children: new Map() };
-        place.children.set(name, child);
-      }
+      const child = place.children.getOrInsertComputed(name, () => ({
+        name,
+        path,
+        entry: undefined,
+        children: new Map(),
+      }));
       place = child;
     }
     place.entry = entry;

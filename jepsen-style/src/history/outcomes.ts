@@ -42,11 +42,13 @@ export class OutcomeCounter {
   add({ invoke: { f }, completion }: Invocation, ending: Ending, readsOnly: boolean): void {
     if (!readsOnly || ending === "refused") this.changes.attempted += 1;
     if (!readsOnly && ending === "ok") this.changes.succeeded += 1;
-    let counts = this.#functions.get(f);
-    if (counts === undefined) {
-      counts = { f, succeeded: 0, refused: 0, failed: 0, unknown: 0 };
-      this.#functions.set(f, counts);
-    }
+    const counts = this.#functions.getOrInsertComputed(f, () => ({
+      f,
+      succeeded: 0,
+      refused: 0,
+      failed: 0,
+      unknown: 0,
+    }));
     if (ending === "refused") counts.refused += 1;
     if (ending === "ok" || ending === "refused") {
       counts.succeeded += 1;

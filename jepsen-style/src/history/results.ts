@@ -95,8 +95,7 @@ export class Results {
     if (result !== undefined && typeof output === "boolean" && output !== result)
       throw new HistoryError(line, `expected "result" and "output" to agree, found ${result} and ${output}`);
     if (result !== undefined || output === undefined) return result ?? true;
-    const first = this.#firstLines.get(f) ?? {};
-    this.#firstLines.set(f, first);
+    const first = this.#firstLines.getOrInsertComputed(f, () => ({}));
     first[output === null ? "null" : "other"] ??= line;
     if (first.null !== undefined && first.other !== undefined) throw notBoolean(f, null, first.null);
     if (typeof output === "boolean") return output;

@@ -26,11 +26,7 @@ export class Tally {
 
   /** Counts one operation. */
   add(f: string, completion: OutcomeFields): void {
-    let counts = this.#counts.get(f);
-    if (counts === undefined) {
-      counts = { ok: 0, fail: 0, info: 0 };
-      this.#counts.set(f, counts);
-    }
+    const counts = this.#counts.getOrInsertComputed(f, () => ({ ok: 0, fail: 0, info: 0 }));
     counts[outcomeOf(completion)] += 1;
   }
 

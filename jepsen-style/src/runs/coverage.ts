@@ -38,8 +38,7 @@ export class Coverage {
     }));
     return (completion) => {
       for (const { counter, counts } of observed) {
-        const own = counter.clients.get(client) ?? { hits: 0, misses: 0 };
-        counter.clients.set(client, own);
+        const own = counter.clients.getOrInsertComputed(client, () => ({ hits: 0, misses: 0 }));
         if (counts(completion)) own.hits += 1;
         else if (counter.situation.isMiss?.(completion)) own.misses += 1;
       }

@@ -74,11 +74,7 @@ export class ListLogs {
       const [f, key, value] = parts;
       if (parts.length > 3 || (outcome === "ok" && value === undefined)) throw invalidStep(step, atLine);
       const log = this.#logOf(invoke.key, key, atLine);
-      let view = views.get(log);
-      if (view === undefined) {
-        view = { appended: [], prefixLength: undefined };
-        views.set(log, view);
-      }
+      const view = views.getOrInsertComputed(log, () => ({ appended: [], prefixLength: undefined }));
       if (f === "append" || f === ":append") {
         const write = append(log, elementOf(value, atLine), transaction, view, atLine);
         steps.push(write);
@@ -102,11 +98,7 @@ export class ListLogs {
     if (typeof key !== "number" && typeof key !== "string") {
       throw new HistoryError(line, `expected a key as number or string, found ${canonical(key)}`);
     }
-    let logs = this.#objects.get(object);
-    if (logs === undefined) {
-      logs = new Map();
-      this.#objects.set(object, logs);
-    }
+    const logs = this.#objects.getOrInsertComputed(object, () => new Map());
     let log = logs.get(key);
     if (log === undefined) {
       const name = object === undefined ? String(key) : `${object}/${key}`;

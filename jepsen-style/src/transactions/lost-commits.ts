@@ -25,8 +25,7 @@ export function missingAppends(operations: readonly Operation<Transaction>[]): M
     for (const step of call.steps) {
       const read = step.log.lastRead;
       if (isRead(step) || read === undefined || read.invokedAt < acknowledgedAt) continue;
-      const elements = lastElements.get(step.log) ?? new Set(read.elements);
-      lastElements.set(step.log, elements);
+      const elements = lastElements.getOrInsertComputed(step.log, () => new Set(read.elements));
       if (!elements.has(step.element)) missing.push({ append: step, acknowledgedAt, read });
     }
   }

@@ -9,10 +9,8 @@ export function findLostUpdate(transactions: Iterable<Transaction>): Anomaly | u
   const updaters = new Map<KeyLog, Map<number, Transaction>>();
   for (const transaction of transactions) {
     for (const read of updatedReads(transaction)) {
-      const byLength = updaters.get(read.log) ?? new Map<number, Transaction>();
-      updaters.set(read.log, byLength);
-      const other = byLength.get(read.length) ?? transaction;
-      byLength.set(read.length, other);
+      const byLength = updaters.getOrInsertComputed(read.log, () => new Map<number, Transaction>());
+      const other = byLength.getOrInsert(read.length, transaction);
       if (other === transaction) continue;
       const seen = `read ${read.log.name} as ${describeList(read.log.order.slice(0, read.length))}`;
       const cycle = [other, transaction].map((one, at) => ({

@@ -31,8 +31,7 @@ const schemas = { left: text, right: text } satisfies Schemas;
 const followed = new WeakMap<Quorate, Map<string, Config<typeof schemas>>>();
 
 async function follow(quorate: Quorate, key: string): Promise<Config<typeof schemas>> {
-  const mine = followed.get(quorate) ?? new Map<string, Config<typeof schemas>>();
-  followed.set(quorate, mine);
+  const mine = followed.getOrInsertComputed(quorate, () => new Map<string, Config<typeof schemas>>());
   const present = mine.get(key);
   if (present?.signal.aborted === false) return present;
   const opened = await quorate.config(PREFIX + key, schemas);

@@ -47,8 +47,7 @@ export const leaseWorkload: Workload = {
   situations: () => [noted(LATE, "reads in the last third of a lease", "no key deleted early")],
   ...storeClients(["read"], async (store, invoke, limits) => {
     const { f, key = "", value } = invoke;
-    const mine = leases.get(store) ?? new Map<string, Living>();
-    leases.set(store, mine);
+    const mine = leases.getOrInsertComputed(store, () => new Map<string, Living>());
     const path = PREFIX + key;
     const untilMs = performance.now() + TTL_MS;
     switch (f) {

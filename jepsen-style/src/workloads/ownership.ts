@@ -118,8 +118,7 @@ export function ownershipWorkload({
     client: clientOf([], async (quorate, invoke, { timeoutMs, interruptions }, onWait) => {
       const { f, key = "" } = invoke;
       const paths = ownershipPaths(name, key);
-      const mine = owned.get(quorate) ?? new Map<string, Owned>();
-      owned.set(quorate, mine);
+      const mine = owned.getOrInsertComputed(quorate, () => new Map<string, Owned>());
       if (f === "acquire") {
         const attempt = (limits: Limits): Promise<Owned> =>
           acquire(quorate, paths.queue, { ...limits, onWait });

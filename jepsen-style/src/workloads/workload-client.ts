@@ -55,8 +55,7 @@ export function storeClients(
   const client = clientOf(reads, perform);
   const stores = new WeakMap<object, Store>();
   const through = (owner: object, plain: () => Store, invoke: Invoke, context: CallContext) => {
-    const store = stores.get(owner) ?? interrupted(plain(), context.interruptions);
-    stores.set(owner, store);
+    const store = stores.getOrInsertComputed(owner, () => interrupted(plain(), context.interruptions));
     return client(store, invoke, { timeoutMs: context.timeoutMs });
   };
   return {

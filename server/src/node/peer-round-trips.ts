@@ -46,8 +46,7 @@ export class PeerRoundTrips {
     if (exchange === undefined) return;
     exchange.open = Math.max(0, exchange.open - 1);
     if (exchange.timedMs === undefined) return;
-    const durations = this.durations.get(from) ?? new Durations();
-    this.durations.set(from, durations);
+    const durations = this.durations.getOrInsertComputed(from, () => new Durations());
     durations.add(nowMs - exchange.timedMs);
     exchange.timedMs = undefined;
   }

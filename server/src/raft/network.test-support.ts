@@ -145,8 +145,7 @@ export class Network {
     for (let at = index; at > 0; at--) {
       const entry = node.applied.get(at);
       if (entry?.kind === "configuration") {
-        const configuration = this.#decoded.get(entry) ?? decodeConfiguration(entry.data);
-        this.#decoded.set(entry, configuration);
+        const configuration = this.#decoded.getOrInsertComputed(entry, () => decodeConfiguration(entry.data));
         return { index: at, configuration };
       }
     }

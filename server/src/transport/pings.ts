@@ -17,8 +17,7 @@ export function bytesSentOn(session: Http2Session | undefined): number {
 /** Calls `responded` if the client acknowledges an HTTP/2 ping, which flow control does not hold back. */
 export function ping(session: Http2Session | undefined, responded: (roundTripMs: number) => void): void {
   if (session === undefined || session.destroyed) return;
-  const waiting = pings.get(session) ?? [];
-  pings.set(session, waiting);
+  const waiting = pings.getOrInsertComputed(session, () => []);
   if (waiting.push(responded) > 1) return;
   const sentAtMs = performance.now();
   session.ping((error) => {

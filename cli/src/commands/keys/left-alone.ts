@@ -29,8 +29,7 @@ export class LeftAlone {
   }
 
   add(reason: Reason, key: string): void {
-    const left = this.#byReason.get(reason) ?? { keys: 0, named: [] };
-    this.#byReason.set(reason, left);
+    const left = this.#byReason.getOrInsertComputed(reason, () => ({ keys: 0, named: [] }));
     this.#keys += 1;
     left.keys += 1;
     if (left.named.length < NAMED_KEYS_MAX) left.named.push(key);

@@ -166,7 +166,7 @@ function operationsOf(
       counts.set(name, (counts.get(name) ?? 0) + (count >= since ? count - since : count));
     }
     for (const [name, taken] of timed(report, before)) {
-      durations.set(name, [...(durations.get(name) ?? []), taken]);
+      durations.getOrInsert(name, []).push(taken);
     }
   }
   return [...counts]

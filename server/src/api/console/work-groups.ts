@@ -73,7 +73,7 @@ async function owners(paths: GroupPaths, reader: Reader): Promise<ReadonlyMap<st
       if (partition === undefined || seen.has(lock)) continue;
       seen.add(lock);
       const worker = valueText(entry);
-      owned.set(worker, [...(owned.get(worker) ?? []), partition]);
+      owned.getOrInsert(worker, []).push(partition);
     }
     read += nodes.length;
     after = nodes.at(-1)?.path ?? "";

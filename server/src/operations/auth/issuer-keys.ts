@@ -96,8 +96,7 @@ export class IssuerKeys {
   };
 
   #firstSeenMs(name: string): number {
-    const atMs = this.#sought.get(name) ?? performance.now();
-    this.#sought.set(name, atMs);
+    const atMs = this.#sought.getOrInsert(name, performance.now());
     const [oldest] = this.#sought.keys();
     if (this.#sought.size > operationBounds.issuerKeysSoughtMax && oldest !== undefined)
       this.#sought.delete(oldest);

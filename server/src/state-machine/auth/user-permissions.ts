@@ -95,15 +95,11 @@ export class UserPermissions {
   }
 
   #pathIndex(right: Right): RuleIndex {
-    const index = this.#byPath.get(right) ?? new RuleIndex(this.#rulesAbout(right));
-    this.#byPath.set(right, index);
-    return index;
+    return this.#byPath.getOrInsertComputed(right, () => new RuleIndex(this.#rulesAbout(right)));
   }
 
   #rangeIndex(right: Right): RangeIndex {
-    const index = this.#byRange.get(right) ?? new RangeIndex(this.#rulesAbout(right));
-    this.#byRange.set(right, index);
-    return index;
+    return this.#byRange.getOrInsertComputed(right, () => new RangeIndex(this.#rulesAbout(right)));
   }
 
   #rulesAbout(right: Right): Rule[] {

@@ -111,8 +111,7 @@ export class LinkSurvey implements Part {
     this.#lastId = (this.#lastId + 1) % 2 ** 32;
     for (const voter of this.#voters) {
       if (voter === self || !(triesAll || this.#capable.has(voter))) continue;
-      const samples = this.#links.get(voter) ?? new LinkSamples();
-      this.#links.set(voter, samples);
+      const samples = this.#links.getOrInsertComputed(voter, () => new LinkSamples());
       samples.sent(this.#lastId, this.#clockMs);
       outbox.queue(voter, { case: "linkProbe", value: { id: this.#lastId, survey: raft.isLeader } });
     }
