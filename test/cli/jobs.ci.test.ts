@@ -1,10 +1,8 @@
-import { fork } from "node:child_process";
-import { dirname, join } from "node:path";
 import { expect, it } from "vitest";
 import { TcpProxy } from "#testing/network";
 import { LocalCluster } from "../cluster/local-cluster.ts";
 import { eventually, sleep } from "../eventually.ts";
-import { CLI, CliProcess, isAlive } from "./cli-run.ts";
+import { CliProcess, isAlive } from "./cli-run.ts";
 
 // Every command that runs a job ends it before its successor can start, without any option for that.
 
@@ -127,14 +125,4 @@ it("lock kills what a job leaves behind after SIGHUP, except a daemon in its own
   await eventually(() => !isAlive(left));
   expect(isAlive(daemon)).toBe(true);
   process.kill(daemon, "SIGKILL");
-});
-
-it("does not leave a waiting command of 0.7.0 holding its lock without a job, after an upgrade in place", async () => {
-  // This is how that release starts its job from the installed files. It then waits for a message or an exit.
-  const guardian = fork(join(dirname(CLI), "guardian.js"), ["5000", "group", "true"], { stdio: "ignore" });
-  try {
-    await eventually(() => guardian.exitCode !== null, "the guardian to exit");
-  } finally {
-    guardian.kill("SIGKILL");
-  }
 });

@@ -430,8 +430,6 @@ export type ClientEvent =
   | (LeaseFields & { readonly kind: "leaseLetGo" })
   /** A keepalive of the lease of a put with a TTL succeeded; `sentMs` is the simulation time of the request. */
   | (LeaseFields & { readonly kind: "ttlRenewed"; readonly sentMs: number })
-  /** A put with a TTL was rejected, because the cluster's upgrade is not finished. */
-  | (AtClient & { readonly kind: "ttlRejected" })
   | (LockFields & { readonly kind: "lockWaiting" })
   | (LockFields & { readonly kind: "lockGranted"; readonly token: number })
   /** The lock's signal reports that the ownership has ended, or may have. */

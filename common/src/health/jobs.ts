@@ -110,8 +110,7 @@ export function jobNotes(job: Job, nowMs: number): string[] {
   const { since, lastRun, lastFailure, unrecordedRun, processes } = job;
   const notes = [];
   if (processes === 0 && overdue(job, nowMs) === undefined) notes.push("has no running process");
-  if (unrecordedRun !== undefined)
-    notes.push("has no record of its last run: its process has an old SDK, or its quota is full");
+  if (unrecordedRun !== undefined) notes.push("has no record of its last run: its quota may be full");
   else if (lastRun === undefined || lastRun.startedAt < since)
     notes.push(`has had this schedule since ${toSeconds(since)}`);
   if (lastFailure !== undefined && lastFailure.startedAt !== lastRun?.startedAt)

@@ -68,7 +68,7 @@ export class QueuePaths {
 
   /**
    * The directory for delayed messages. These directories sort by due time, earliest first. Each interruption
-   * is a leading zero of the deliveries, because receivers of 0.7.0 would skip a name with a further field.
+   * is a leading zero of the deliveries, because stored names have that form, and receivers skip any other.
    */
   laterLane({ dueMs, priority, deliveries, interruptions }: Lane): string {
     const due = String(Math.ceil(dueMs)).padStart(16, "0");

@@ -128,7 +128,7 @@ export interface TimelineMark {
 export interface RaiseRevisionOptions extends CallOptions {
   /**
    * History IDs that this cluster continues from now on, the latest first. The readers and registrations of
-   * their clients then move here, so pass them only once a restore is complete. Needs feature level 16.
+   * their clients then move here, so pass them only once a restore is complete.
    */
   readonly continues?: readonly string[];
 }

@@ -143,7 +143,7 @@ export interface NodeReport {
     readonly address: string;
     readonly problem: string;
   }[];
-  /** Calls and bytes by application and user, since the node started. Absent from a node of 0.7.0. */
+  /** Calls and bytes by application and user, since the node started. */
   readonly load?: NodeLoad;
   /** The latest changes of leader, newest first. */
   readonly leaderships: readonly LeadershipChange[];

@@ -12,7 +12,7 @@ export interface LockContender {
   readonly detached?: { readonly remainingMs: number };
   /** Its process, by its own report. Undefined if it reports none, or if `clientDenied` is set. */
   readonly client: { readonly application: string; readonly host: string; readonly pid: number } | undefined;
-  /** Set by `who` if the node did not show the process: it runs 0.7.0, or the contender has just left. */
+  /** Set by `who` if the node did not show the process, because the contender has just left. */
   readonly clientDenied?: true;
   /** When it joined the queue, in ISO 8601 and by a node's clock; null before feature level 16. */
   readonly queuedAt: string | null;

@@ -21,7 +21,6 @@ import {
   QuorateError,
   Unavailable,
 } from "./quorate-error.ts";
-import { ttlUnsupportedError } from "./ttl-unsupported.ts";
 
 const errorTrailer = metadataNames.error;
 const revisionTrailer = metadataNames.revision;
@@ -43,8 +42,7 @@ export function errorOfCode(
 ): QuorateError {
   if (code === "COMPACTED") return new Compacted(message, revision, options);
   if (code === "FUTURE_REVISION") return new FutureRevision(message, revision, options);
-  const explained = code === "LEASE_NOT_FOUND" ? ttlUnsupportedError(message, options) : undefined;
-  return explained ?? new classes[errorName(code)](message, options);
+  return new classes[errorName(code)](message, options);
 }
 
 /** Converts a protobuf Error message to a typed SDK error. */

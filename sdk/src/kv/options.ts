@@ -77,7 +77,7 @@ export interface PutFields {
   /**
    * Delete the key after this many milliseconds, even if the client has gone. The maximum is 366 days, and the
    * servers raise a TTL below one second to that. The key gets a lease of its own, so this cannot be combined
-   * with `lease`. Needs feature level 16. Default: the key does not expire.
+   * with `lease`. Default: the key does not expire.
    */
   readonly ttlMs?: number | undefined;
   /** Create `path`/NNNNNNNNNNNNNNNN, where the number is the revision of the change. Default false. */

@@ -12,7 +12,6 @@ import {
   type TxnRequest,
 } from "#proto";
 import { InvalidArgument } from "../errors/quorate-error.ts";
-import { ABSENT_LEASE_ID } from "../errors/ttl-unsupported.ts";
 import { locksOf } from "./joint-fence.ts";
 import { wireLeaseId } from "./lease-id.ts";
 import type {
@@ -135,7 +134,7 @@ export function putRequest(
     $typeName: "quorate.v1.PutRequest",
     path: wirePath(path),
     value: bytesOf(value),
-    leaseId: fields.ttlMs === undefined ? leaseOf(fields.lease, sessionId) : ABSENT_LEASE_ID,
+    leaseId: leaseOf(fields.lease, sessionId),
     ttlMs: int64("ttlMs", Math.ceil(fields.ttlMs ?? 0)),
     sequential: fields.sequential ?? false,
     returnPrevious: fields.returnPrevious ?? false,

@@ -87,10 +87,7 @@ export interface Leases {
   keepLeaseAlive(id: LeaseId, options?: CallOptions): Promise<number>;
   /** Revokes a lease and deletes its keys. Throws LeaseNotFound if it does not exist. */
   revokeLease(id: LeaseId, options?: MutationOptions): Promise<void>;
-  /**
-   * Returns the leases that the caller may use, excluding sessions, for a backup. Servers below feature level
-   * 13 report the full TTL as the remaining time.
-   */
+  /** Returns the leases that the caller may use, excluding sessions, for a backup. */
   saveLeases(options?: SaveLeasesOptions): Promise<SavedLease[]>;
   /**
    * Recreates a saved lease, unless it exists. Requires an administrator. Throws

@@ -14,11 +14,8 @@ it.each([
   txn([], [], [txn([], [expiring])]),
   { kind: "grant", restored: { endsWithKeys: true } },
   { kind: "raise", revision: 0, continues: ["0123456789abcdef"] },
-])("rejects a $kind of level 16 until the upgrade is finished", (body) => {
-  expect(checkFeatureLevel(nodeAt(15, ["n2", "n3"]), body)).toMatchObject({
-    code: "INVALID_ARGUMENT",
-    message: expect.stringMatching(/finish the upgrade.* n2, n3$/),
-  });
+])("asks to retry a $kind of level 16 until an old state has recorded that level", (body) => {
+  expect(checkFeatureLevel(nodeAt(15, ["n2", "n3"]), body).code).toBe("OVERLOADED");
   expect(checkFeatureLevel(nodeAt(16, []), body)).toBeUndefined();
 });
 
@@ -27,8 +24,9 @@ it("accepts other commands below level 16", () => {
 });
 
 it("asks for a retry while the level may be about to rise", () => {
-  const nodes = [nodeAt(15, []), nodeAt(0, ["n2"]), nodeAt(15, ["n2"], false)];
-  expect(nodes.map((node) => checkFeatureLevel(node, expiring).code)).toEqual(Array(3).fill("OVERLOADED"));
+  const nodes = [nodeAt(16, []), nodeAt(0, ["n2"]), nodeAt(16, ["n2"], false)];
+  const lock = put("/l", "", { lock: { kind: "mutex" } });
+  expect(nodes.map((node) => checkFeatureLevel(node, lock).code)).toEqual(Array(3).fill("OVERLOADED"));
 });
 
 const fence = { key: "/l", token: 1, owner: "firstContender" };

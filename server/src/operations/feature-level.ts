@@ -1,3 +1,4 @@
+import { OLDEST_LEVEL } from "#common/feature-levels";
 import type { Node } from "../node/node.ts";
 import {
   type CommandBody,
@@ -21,7 +22,8 @@ export function checkFeatureLevel(
   const [feature, level = 0] = (clusterLevel >= LOCKS_LEVEL ? undefined : newFeatureOf(body, fence)) ?? [];
   if (clusterLevel >= level) return undefined;
   const needs = `${feature} needs feature level ${level}`;
-  const older = node.memberList.namesBelow(level);
+  // An old state rises to the oldest level without waiting for any member.
+  const older = level > OLDEST_LEVEL ? node.memberList.namesBelow(level) : [];
   // A node that has just started or been upgraded may be about to apply the level.
   if (older.length === 0 || clusterLevel === 0 || !node.readiness.ready) {
     const message = `${needs}, which this node has not seen yet: retry, or finish the upgrade of all members`;

@@ -1,6 +1,7 @@
 import type { PeerCertificate } from "node:tls";
 import { Metadata, status } from "@grpc/grpc-js";
 import { expect, it } from "vitest";
+import { NEWEST_LEVEL } from "#common/feature-levels";
 import {
   type AdmissionState,
   checkHandshake,
@@ -111,6 +112,13 @@ it("tells a release that cannot read this node's log what to do, without stoppin
   const rejection = checkHandshake(call, admission);
   expect(rejection).toMatchObject({ details: expect.stringMatching(/too old.*stop all nodes/) });
   expect(isDisownedRejection(Object.assign(new Error(), rejection), right)).toBe(false);
+});
+
+it("tells its own feature level, and accepts 0.8.0, which does not", () => {
+  const call = plainCall(right);
+  expect(call.metadata.get("quorate-checks-level")).toEqual([String(NEWEST_LEVEL)]);
+  call.metadata.set("quorate-checks-level", "1");
+  expect(checkHandshake(call, admission)).toMatchObject({ id: right.from });
 });
 
 it("rejects a malformed restart history", () => {

@@ -245,7 +245,6 @@ export class ClientChecks {
         return;
       case "callFailed":
       case "ttlRenewed":
-      case "ttlRejected":
       case "sentinelOpened":
       case "sentinelHeard":
       case "sentinelEnded":

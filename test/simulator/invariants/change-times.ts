@@ -13,9 +13,8 @@ export const TIMED_LEVEL = 16;
  */
 export class ChangeTimes {
   readonly #appends = new Map<string, Append>();
-  /** Numbers of changes with and without a time. */
+  /** Number of changes with a time. */
   timed = 0;
-  untimed = 0;
 
   appended({ index, term }: LogPosition, append: Append): void {
     this.#appends.set(`${term} ${index}`, append);
@@ -41,8 +40,7 @@ export class ChangeTimes {
           { key, revision, level },
         );
       }
-      if (found === undefined) this.untimed += 1;
-      else this.timed += 1;
+      if (found !== undefined) this.timed += 1;
     }
   }
 }

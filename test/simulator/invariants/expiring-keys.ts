@@ -28,7 +28,7 @@ interface KeyLease {
  * - That lease ends with the command that overwrites or deletes its last key, and leaves nothing behind.
  * - It expires no sooner than a TTL after its put was appended, or an acknowledged keepalive was sent.
  * - In a healed cluster it expires within a minute after that, however often the leader changes.
- * - Below feature level 16, no such put reaches the log. Only a cluster that has been there rejects one.
+ * - Below feature level 16, no such put reaches the log.
  */
 export class ExpiringKeys {
   readonly #bounds: LeaseBounds;
@@ -36,8 +36,7 @@ export class ExpiringKeys {
   readonly #alive = new Set<KeyLease>();
   /** The leases that the entry being applied has ended. */
   #ended: number[] = [];
-  #wasOlder = false;
-  readonly counts = { ttlsExpired: 0, ttlsEndedWithKeys: 0, ttlsRenewed: 0, ttlsRejected: 0 };
+  readonly counts = { ttlsExpired: 0, ttlsEndedWithKeys: 0, ttlsRenewed: 0 };
 
   constructor(bounds: LeaseBounds) {
     this.#bounds = bounds;
@@ -62,11 +61,8 @@ export class ExpiringKeys {
   ): void {
     const { body } = command;
     const puts = putsWithTtl(body);
-    if (level < TIMED_LEVEL) {
-      this.#wasOlder = true;
-      if (puts.length > 0)
-        violated("TTL", `the log has a put with a TTL at feature level ${level}`, { level });
-    }
+    if (level < TIMED_LEVEL && puts.length > 0)
+      violated("TTL", `the log has a put with a TTL at feature level ${level}`, { level });
     if (body.kind === "checkpoint") {
       for (const { id } of body.leases) {
         const lease = this.#leases.get(Number(id));
@@ -99,11 +95,6 @@ export class ExpiringKeys {
   }
 
   event(event: ClientEvent): void {
-    if (event.kind === "ttlRejected") {
-      this.counts.ttlsRejected += 1;
-      if (!this.#wasOlder)
-        violated("TTL", `a cluster that never had an older level rejects a TTL`, { ...event });
-    }
     if (event.kind !== "ttlRenewed") return;
     const lease = this.#leases.get(event.lease);
     if (lease === undefined) violated("TTL", `no put created the renewed lease ${event.lease}`, { ...event });

@@ -83,13 +83,11 @@ export interface RunSummary extends ClientSummary {
   readonly leasesRenewedInLog: number;
   readonly leasesRenewedOverdue: number;
   readonly leasesRenewedTogether: number;
-  /** Counts of the leases of puts with a TTL by what happened to them, and of puts rejected for the level. */
+  /** Counts of the leases of puts with a TTL by what happened to them. */
   readonly ttlsExpired: number;
   readonly ttlsEndedWithKeys: number;
   readonly ttlsRenewed: number;
-  readonly ttlsRejected: number;
   readonly changesTimed: number;
-  readonly changesUntimed: number;
   readonly fencedAccepted: number;
   readonly fencedRefused: number;
 }
@@ -413,7 +411,6 @@ export class RunObserver implements Observer {
       leasesRenewedTogether: leases.renewedTogether,
       ...expiring.counts,
       changesTimed: times.timed,
-      changesUntimed: times.untimed,
       fencedAccepted: fencing.accepted,
       fencedRefused: fencing.refused,
       ...this.#clients.summary(),

@@ -1,10 +1,6 @@
-import { OLDEST_LEVEL } from "#common/feature-levels";
-import { allNewest } from "../run/versions.ts";
 import type { Mutation } from "./mutation.ts";
 
-const stateMachine = "server/src/state-machine/state-machine.ts";
 const route = "server/src/node/requests/proposal-route.ts";
-const upgraded = { versions: { ...allNewest, founders: [OLDEST_LEVEL] } };
 
 /** Bugs in keys with a TTL, and in the times of changes. */
 export const expiryMutations: readonly Mutation[] = [
@@ -47,20 +43,6 @@ export const expiryMutations: readonly Mutation[] = [
     ],
   },
   {
-    name: "ttl-in-transaction-before-upgrade",
-    wrong: "a transaction may put a key with a TTL while members would ignore the TTL",
-    violates: ["TTL"],
-    theme: "expiry",
-    options: upgraded,
-    edits: [
-      {
-        file: "server/src/operations/feature-level.ts",
-        find: "if (hasTtl(body))",
-        replace: 'if (body.kind === "put" && hasTtl(body))',
-      },
-    ],
-  },
-  {
     name: "times-never-decrease",
     wrong: "a leader clamps its times, so a clock that was a year ahead spoils all later ones",
     violates: ["TIME"],
@@ -72,14 +54,6 @@ export const expiryMutations: readonly Mutation[] = [
         replace: "(this.latestMs = Math.max(this.latestMs ?? 1, reportedTimeMs()))",
       },
     ],
-  },
-  {
-    name: "times-before-upgrade",
-    wrong: "changes get a time while members would record none",
-    violates: ["TIME"],
-    theme: "expiry",
-    options: upgraded,
-    edits: [{ file: stateMachine, find: " && this.clusterLevel >= TIMES_LEVEL;", replace: ";" }],
   },
   {
     name: "delete-event-without-time",

@@ -3,7 +3,7 @@ import type { Random } from "../world/random.ts";
 import type { SimulationOptions } from "./options.ts";
 import { allNewest } from "./versions.ts";
 
-/** Share of these runs whose cluster starts without TTLs and times, and is upgraded. */
+/** Share of these runs whose cluster starts on the previous release, and is upgraded. */
 const UPGRADED_SHARE = 0.4;
 
 /** Keys with a TTL, and the times of changes, while leaders change, nodes restart and wall clocks are wrong. */

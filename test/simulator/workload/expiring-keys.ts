@@ -1,4 +1,4 @@
-import { compare, InvalidArgument, op } from "#sdk";
+import { compare, op } from "#sdk";
 import { EXPIRING_SUFFIX } from "../invariants/expiring-keys.ts";
 import { type ClientContext, sessionRunner } from "./client.ts";
 import { sendKeepalive } from "./shared-keepalives.ts";
@@ -17,15 +17,8 @@ export async function runExpiringKeys(context: ClientContext): Promise<void> {
     await sleep(random.exponential(thinkMs));
     if (stopping()) return;
     const step = random.pick([overwrite, overwrite, makePermanent, remove, transact, leave, share, renew]);
-    await step(context).catch((error: unknown) => expiringPutFailed(context, error));
+    await step(context).catch((error: unknown) => context.recorder.failed("put with a TTL", error));
   }
-}
-
-/** Reports the failure of a call that may have put a key with a TTL. */
-export function expiringPutFailed({ recorder }: ClientContext, error: unknown): void {
-  if (error instanceof InvalidArgument && error.message.includes("finish the upgrade"))
-    recorder.tell({ kind: "ttlRejected" });
-  else recorder.failed("put with a TTL", error);
 }
 
 function expiringValue({ recorder }: ClientContext): string {

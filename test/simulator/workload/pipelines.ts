@@ -2,7 +2,6 @@ import { op } from "#sdk";
 import { EXPIRING_SUFFIX } from "../invariants/expiring-keys.ts";
 import { CALL_PREFIX } from "../invariants/write-order.ts";
 import type { ClientContext } from "./client.ts";
-import { expiringPutFailed } from "./expiring-keys.ts";
 
 const WRITES_PER_BURST = 10;
 /** Fraction of writes that time out almost immediately, and so are abandoned in flight. */
@@ -37,5 +36,5 @@ function write(context: ClientContext, value: string): Promise<unknown> {
   const written = random.chance(0.5)
     ? quorate.put(path, expiring, { ...options, ttlMs: TTL_MS })
     : quorate.txn({ then: [op.put(path, expiring, { ttlMs: TTL_MS })] }, options);
-  return written.catch((error: unknown) => expiringPutFailed(context, error));
+  return written.catch((error: unknown) => context.recorder.failed("put with a TTL", error));
 }

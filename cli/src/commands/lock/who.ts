@@ -16,9 +16,6 @@ import { tableLines } from "../../output/table.ts";
 import { contendersBelow } from "./contenders.ts";
 import { lockKeyOf } from "./lock-name.ts";
 
-const DENIED_NOTE =
-  "quorate: note: some clients are not shown. They have just left, or the node runs 0.7.0, which shows another user's client only to administrators";
-
 /** `quorate who [KEY]`: lists the holders and waiters of one lock or of all locks. */
 export const who = defineCommand({
   name: "who",
@@ -99,7 +96,6 @@ export const who = defineCommand({
     ];
     const text = (): string => `${fittedLines(headings, cells, context.terminal.columns).join("\n")}\n`;
     context.output.document(document, text, contenders);
-    if (contenders.some(({ clientDenied }) => clientDenied)) context.terminal.error(DENIED_NOTE);
   },
 });
 

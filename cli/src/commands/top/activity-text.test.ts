@@ -41,7 +41,7 @@ const activity: Activity = {
       sentBytesPerSecond: 1e5,
     },
   ],
-  uncounted: [{ node: "n2", reason: "release 0.7.0 does not count them" }],
+  uncounted: [{ node: "n2", reason: "no earlier report" }],
   leaderships: [{ time: "2026-12-21T02:00:00.000Z", term: 2, leader: "n1", reason: "n2 stopped" }],
 };
 

@@ -102,7 +102,6 @@ function whyUncounted(
 ): string | undefined {
   if (status === undefined) return undefined;
   if (report === undefined) return "no report, which only administrators get";
-  if (report.load === undefined) return `release ${status.version} does not count them`;
   return before?.report === undefined ? "no earlier report" : undefined;
 }
 

@@ -223,16 +223,9 @@ it("a password is kept as a hash with its parameters", async () => {
   await expect(setPassword("carl", "long enough")).rejects.toThrow("no user carl");
 });
 
-it("ends a login only once no older member would copy the list of ended logins into a backup", async () => {
+it("records an ended login with the user's password", async () => {
   const client = { peer: "10.0.0.1:1", user: "", isCancelled: () => false };
   const { token } = await logins.login({ user: "anna", password: "correct horse", ttlMs: 0 }, client);
-  const level = vi.spyOn(state.machine, "clusterLevel", "get");
-  const endAt = async (clusterLevel: number) => {
-    level.mockReturnValue(clusterLevel);
-    return [await logins.end(token), state.machine.auth.password("anna")?.endedLogins?.length];
-  };
-  expect([await endAt(15), await endAt(16)]).toEqual([
-    [false, undefined],
-    [true, 1],
-  ]);
+  expect(await logins.end(token)).toBe(true);
+  expect(state.machine.auth.password("anna")?.endedLogins).toHaveLength(1);
 });

@@ -1,6 +1,6 @@
 /**
- * The time and the TTL of a change share the columns `put` and `user` of its row. Release 0.7.0 inserts rows
- * by position, so further columns would prevent a rollback before the cluster has reached feature level 16.
+ * The time and the TTL of a change share the columns `put` and `user` of its row, so that formats 10 and 11
+ * have the same columns.
  *
  * `put` is the kind of change, plus `HAS_TTL`, plus the time multiplied by `TIME_FACTOR`. With `HAS_TTL`,
  * `user` begins with the TTL, a slash and the deadline if there is one, and a space.

@@ -763,7 +763,7 @@ export type RaiseRevisionRequest = Message<"quorate.v1.RaiseRevisionRequest"> & 
   revision: bigint;
 
   /**
-   * History IDs to add to `StatusResponse.continues`, once a restore is complete. Needs feature level 16.
+   * History IDs to add to `StatusResponse.continues`, once a restore is complete.
    *
    * @generated from field: repeated string continues = 2;
    */

@@ -279,8 +279,7 @@ export type PutRequest = Message<"quorate.v1.PutRequest"> & {
 
   /**
    * Delete the key after this many milliseconds, at most 366 days; 0 for never. The put creates a lease for the key, which
-   * ends as soon as it has no keys, and `lease_id` is ignored. Needs feature level 16. Release 0.7.0 ignores this field:
-   * also set `lease_id` to a lease that does not exist, so that such a node rejects the put.
+   * ends as soon as it has no keys, and `lease_id` is ignored.
    *
    * @generated from field: int64 ttl_ms = 8;
    */

@@ -83,7 +83,7 @@ export type RestoredLease = Message<"quorate.v1.RestoredLease"> & {
   user: string;
 
   /**
-   * See `LeaseInfo.ends_with_keys`. Until its first key is put, the lease has none. Needs feature level 16.
+   * See `LeaseInfo.ends_with_keys`. Until its first key is put, the lease has none.
    *
    * @generated from field: bool ends_with_keys = 3;
    */
