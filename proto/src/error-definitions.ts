@@ -7,8 +7,8 @@ export type WireErrorCode = Exclude<keyof typeof ErrorCode, "UNSPECIFIED">;
 type ClientErrorCode = "COMPARE_FAILED" | "INVALID_DOCUMENT" | "JOB_FAILED" | "CLOSED";
 
 /**
- * The text of a HISTORY_CHANGED error from a cluster that lost writes but kept its history ID. Released
- * servers signal this case only by this text, so it must not change.
+ * The text of a HISTORY_CHANGED error from a cluster that lost writes but kept its history ID. The SDK of
+ * 0.8.0 recognises this case only by this text, so it must not change yet.
  */
 export const rollbackMessage = "the cluster has lost acknowledged writes";
 

@@ -40,13 +40,11 @@ export async function runWithJobFence(
   try {
     await run({ ...input, fenceKey, fenceToken, isFenceShared: shared !== undefined });
   } catch (error) {
-    // Checking a fence takes the permission to list its key.
-    if (
-      hasCode(error, "FENCED") ||
-      (hasCode(error, "PERMISSION_DENIED") && error.message.includes(fenceKey))
-    ) {
+    const isDenied = hasCode(error, "PERMISSION_DENIED");
+    if (isDenied || hasCode(error, "FENCED")) {
+      const needs = isDenied ? ", so it also needs the permission to list that lock" : "";
       terminal.error(
-        `quorate: this write is fenced by ${fenceKey}, the lock of the job that started it. If it does not depend on that lock, as in a daemon or on another cluster, pass --unfenced or unset QUORATE_FENCE`,
+        `quorate: this write is fenced by ${fenceKey}, the lock of the job that started it${needs}. If it does not depend on that lock, as in a daemon or on another cluster, pass --unfenced or unset QUORATE_FENCE`,
       );
     }
     throw error;

@@ -1,4 +1,4 @@
-import { type ErrorDefinition, errorDefinitions, rollbackMessage } from "#proto";
+import { type ErrorDefinition, errorDefinitions } from "#proto";
 import { Cancelled, OutcomeUnknown, Overloaded, QuorateError } from "./quorate-error.ts";
 
 function definitionOf({ code }: QuorateError): ErrorDefinition {
@@ -56,14 +56,6 @@ export function isDenied(error: unknown): error is QuorateError {
 /** Whether a call failed because the caller is unauthenticated or lacks permission. */
 export function isAuthError(error: unknown): boolean {
   return error instanceof QuorateError && authErrorCodes.has(error.code);
-}
-
-/**
- * Whether the client's own cluster has lost writes, as opposed to another cluster responding. That is final:
- * the cluster will reuse the lost revisions.
- */
-export function isRollback({ code, message }: QuorateError): boolean {
-  return code === "HISTORY_CHANGED" && message.includes(rollbackMessage);
 }
 
 /**

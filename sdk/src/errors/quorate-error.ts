@@ -141,7 +141,18 @@ export class KeyNotFound extends errorClass("KEY_NOT_FOUND") {}
  * belong to another cluster. Earlier revisions, leases and fencing tokens are invalid. Connect again and
  * reload all data.
  */
-export class HistoryChanged extends errorClass("HISTORY_CHANGED") {}
+export class HistoryChanged extends errorClass("HISTORY_CHANGED") {
+  /**
+   * Whether the client's own cluster has lost writes but kept its history ID, as opposed to another history
+   * responding. That is final: the cluster will reuse the lost revisions.
+   */
+  readonly hasLostWrites: boolean;
+  constructor(message: string, options?: ErrorOptions & { readonly hasLostWrites?: boolean }) {
+    super(message, options);
+    const cause = options?.cause;
+    this.hasLostWrites = options?.hasLostWrites || (cause instanceof HistoryChanged && cause.hasLostWrites);
+  }
+}
 
 /** Authentication is on, and the client has no valid token or certificate. */
 export class Unauthenticated extends errorClass("UNAUTHENTICATED") {}

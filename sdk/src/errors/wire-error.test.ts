@@ -3,6 +3,7 @@ import { Metadata, status } from "@grpc/grpc-js";
 import { describe, expect, it } from "vitest";
 import { ErrorCode, errorDefinitions, isWireErrorCode } from "#proto";
 import * as sdk from "../index.ts";
+import { gaveUp } from "./give-up.ts";
 import { errorOfWire, failureOfStatus } from "./wire-error.ts";
 
 const codes = Object.keys(errorDefinitions).filter(isWireErrorCode);
@@ -68,5 +69,25 @@ describe("wire errors", () => {
       error: { code: "UNAVAILABLE", message: "q1:7400: broken" },
       fromServer: false,
     });
+  });
+});
+
+describe("a cluster that has lost writes", () => {
+  const lost = errorOfWire(wireError(ErrorCode.HISTORY_CHANGED, 7n));
+
+  it("is told from another history by the revision in its error", () => {
+    expect(lost).toMatchObject({ hasLostWrites: true });
+    expect(errorOfWire(wireError(ErrorCode.HISTORY_CHANGED))).toMatchObject({ hasLostWrites: false });
+  });
+
+  it("is recognised by its text if it runs 0.8.0", () => {
+    const message = "the cluster has lost acknowledged writes: its data ends at revision 3";
+    const error = errorOfWire({ ...wireError(ErrorCode.HISTORY_CHANGED), message });
+    expect(error).toMatchObject({ hasLostWrites: true });
+  });
+
+  it("is still known in the errors that this one causes", () => {
+    expect(gaveUp("get timed out", lost)).toMatchObject({ hasLostWrites: true });
+    expect(new sdk.HistoryChanged("the session is gone", { cause: lost }).hasLostWrites).toBe(true);
   });
 });

@@ -5,6 +5,7 @@ import {
   errorDefinitions,
   isWireErrorCode,
   metadataNames,
+  rollbackMessage,
   type Error as WireError,
   type WireErrorCode,
   wireErrorCode,
@@ -15,6 +16,7 @@ import {
   Compacted,
   DeadlineExceeded,
   FutureRevision,
+  HistoryChanged,
   Internal,
   InvalidArgument,
   Overloaded,
@@ -27,7 +29,7 @@ const revisionTrailer = metadataNames.revision;
 const retryTrailer = "grpc-retry-pushback-ms";
 
 /** The codes whose errors carry a revision. */
-type RevisionCode = "COMPACTED" | "FUTURE_REVISION";
+type RevisionCode = "COMPACTED" | "FUTURE_REVISION" | "HISTORY_CHANGED";
 type PlainCode = Exclude<WireErrorCode, RevisionCode>;
 
 /** The error classes by name. Fails to compile if a code in `errorDefinitions` has no class. */
@@ -42,6 +44,11 @@ export function errorOfCode(
 ): QuorateError {
   if (code === "COMPACTED") return new Compacted(message, revision, options);
   if (code === "FUTURE_REVISION") return new FutureRevision(message, revision, options);
+  if (code === "HISTORY_CHANGED") {
+    // A node of 0.8.0 sends no revision with this code, so only its text tells that it has lost writes.
+    const hasLostWrites = revision > 0 || message.includes(rollbackMessage);
+    return new HistoryChanged(message, { ...options, hasLostWrites });
+  }
   return new classes[errorName(code)](message, options);
 }
 

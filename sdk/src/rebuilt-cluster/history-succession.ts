@@ -1,5 +1,4 @@
 import { bounds } from "../bounds.ts";
-import { isRollback } from "../errors/classification.ts";
 import { HistoryChanged } from "../errors/quorate-error.ts";
 import { jitteredMs } from "../process/backoff.ts";
 import { pauseUnlessAborted } from "../process/retry.ts";
@@ -90,7 +89,7 @@ export class HistorySuccession<Client extends { historyId: string | undefined; c
     const { history, create, admits, closed } = this.#parts;
     if (this.#successor !== undefined) return false;
     // A cluster that has lost writes keeps its history ID, so probes cannot tell it from the original.
-    const hasLostWrites = isRollback(error);
+    const { hasLostWrites } = error;
     if (!hasLostWrites && !(await this.#probesFindOnlyOtherHistory())) return false;
     const candidate = create();
     const isAdmitted = await admits(candidate).catch(() => false);

@@ -1,7 +1,6 @@
 import type { EndpointPool } from "../endpoints/endpoint-pool.ts";
 import { Rejections } from "../endpoints/rejections.ts";
-import { isRollback } from "../errors/classification.ts";
-import { type QuorateError, Unavailable } from "../errors/quorate-error.ts";
+import { HistoryChanged, type QuorateError, Unavailable } from "../errors/quorate-error.ts";
 
 /** The errors of a session's search for a node, and what they mean for the session. */
 export class SessionRejections extends Rejections {
@@ -60,6 +59,6 @@ export class SessionRejections extends Rejections {
 
   /** Whether the session's cluster has lost writes, or half of the endpoints now lead to another cluster. */
   #isHistoryLost(error: QuorateError): boolean {
-    return isRollback(error) || this.halfReturned("HISTORY_CHANGED");
+    return (error instanceof HistoryChanged && error.hasLostWrites) || this.halfReturned("HISTORY_CHANGED");
   }
 }

@@ -1,6 +1,6 @@
 import { bounds } from "../bounds.ts";
 import type { Connections } from "../connection/connections.ts";
-import { isFinal, isRollback } from "../errors/classification.ts";
+import { isFinal } from "../errors/classification.ts";
 import { Closed, HistoryChanged, QuorateError } from "../errors/quorate-error.ts";
 import type { ClientOptions, StateChange } from "../options/options.ts";
 import { jitteredMs } from "../process/backoff.ts";
@@ -153,7 +153,7 @@ export class SessionSuccession {
    * keeps checking whether its own cluster is back. The retry timer does not keep the process alive.
    */
   #recheckLater(error: unknown, meanMs: number): void {
-    if (this.#closing.signal.aborted || (error instanceof QuorateError && isRollback(error))) return;
+    if (this.#closing.signal.aborted || (error instanceof HistoryChanged && error.hasLostWrites)) return;
     const nextMs = Math.min(2 * meanMs, bounds.historyRecheckMaxMs);
     const check = () => this.#openOnce().catch((next: unknown) => this.#recheckLater(next, nextMs));
     this.#recheck = setTimeout(check, jitteredMs(meanMs)).unref();

@@ -39,6 +39,7 @@ export class LostRevisions {
     return new RequestError(
       "HISTORY_CHANGED",
       `${what}: sessions, locks and data read since then are no longer valid; reconnect and read again`,
+      seen,
     );
   }
 }

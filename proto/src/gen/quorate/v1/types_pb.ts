@@ -371,7 +371,8 @@ export type Error = Message<"quorate.v1.Error"> & {
 
   /**
    * With COMPACTED: the compacted revision, which is the oldest that can still be read or watched. With
-   * FUTURE_REVISION: the current revision.
+   * FUTURE_REVISION: the current revision. With HISTORY_CHANGED: 0 if the history ID differs; otherwise the cluster has
+   * lost writes, and this is the lost revision that the client has seen.
    *
    * @generated from field: int64 revision = 3;
    */
