@@ -8,7 +8,6 @@ import { CliProcess, isAlive } from "./cli-run.ts";
 
 const commands = {
   lock: { args: ["lock", "/job"], succeed: (client) => client.lock("/job") },
-  "lock --stop-early": { args: ["lock", "/job", "--stop-early"], succeed: (client) => client.lock("/job") },
   semaphore: { args: ["semaphore", "/job"], succeed: (client) => client.semaphore("/job", 1) },
   elect: { args: ["elect", "/job", "a"], succeed: (client) => client.campaign("/job", "b") },
   once: { args: ["once", "/job"], succeed: (client) => client.lock("/job") },

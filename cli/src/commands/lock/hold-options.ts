@@ -43,10 +43,6 @@ export const holdOptions = {
     describe: "Exit with 1 if not acquired within this time; 0 does not wait (default: wait indefinitely)",
   },
   ...jobOptions,
-  stopEarly: {
-    type: "boolean",
-    describe: "Has no effect: a command is always stopped before its lock expires",
-  },
 } as const satisfies Options;
 
 /** When a job is stopped, in milliseconds. */
