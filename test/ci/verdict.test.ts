@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import type { OptionalTool } from "./optional-tools.ts";
-import { judge, type Report, type Verdict } from "./verdict.ts";
+import { judge, type Report, type TestRunResult } from "./verdict.ts";
 
 const tools: readonly OptionalTool[] = [
   { name: "helm", isPresent: () => false, tests: [{ path: "test/helm.test.ts", title: "renders" }] },
@@ -22,7 +22,7 @@ function report(...results: Result[]): Report {
   };
 }
 
-const verdictOf = (...reports: Report[]): Verdict => judge(reports, "/repo/", tools, () => false);
+const verdictOf = (...reports: Report[]): TestRunResult => judge(reports, "/repo/", tools, () => false);
 
 it("accepts tests that are skipped for a missing tool, and names each missing tool", () => {
   const first = report(passed, ["test/helm.test.ts", "the chart renders", "skipped"]);

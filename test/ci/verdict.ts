@@ -11,7 +11,7 @@ export interface Report {
 }
 
 /** The result of evaluating a test run. The run passes if there are no problems. */
-export interface Verdict {
+export interface TestRunResult {
   /** A line for each missing tool. */
   readonly notes: readonly string[];
   readonly problems: readonly string[];
@@ -34,7 +34,7 @@ export function judge(
   root: string,
   tools: readonly OptionalTool[],
   isRequired: (name: string) => boolean,
-): Verdict {
+): TestRunResult {
   const missing = tools.filter((tool) => !tool.isPresent());
   const problems: string[] = [];
   const skipsByTool = new Map<OptionalTool, number>();

@@ -9,7 +9,7 @@ import { NEMESES } from "../nemeses/nemeses.ts";
 import { describeTested } from "../runs/coverage.ts";
 import { hadFaults, type RunResults } from "../runs/results.ts";
 import type { RunOptions } from "../runs/run.ts";
-import type { RunningCluster } from "../runs/visit.ts";
+import type { RunningCluster } from "../runs/running-cluster.ts";
 import { describeWaits } from "../runs/wait-meter.ts";
 import { OWN_PATH } from "../workloads/forbidden.ts";
 import type { Workload } from "../workloads/workload.ts";

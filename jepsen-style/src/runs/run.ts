@@ -29,7 +29,7 @@ import { type Experiment, type LoadOptions, runLoadAndFaults } from "./load.ts";
 import { Recording } from "./recording.ts";
 import { hadFaults, type RunResults } from "./results.ts";
 import { writeReport } from "./run-report.ts";
-import { beginVisit, type RunningCluster } from "./visit.ts";
+import { prepareCleanUp, type RunningCluster } from "./running-cluster.ts";
 import type { ClientWait } from "./wait-meter.ts";
 
 /** A cluster that a run starts. */
@@ -116,7 +116,7 @@ export async function run(
     }
     signal.throwIfAborted();
     report(`${subject.names.length} nodes ready, seed ${seed}`);
-    cleanUp = running && beginVisit(running, subject.credentials, report);
+    cleanUp = running && prepareCleanUp(running, subject.credentials, report);
     const nemesisLog = join(directory, "nemesis.jsonl");
     const random = seededRandom(seed);
     const clientProcesses = nemeses.some(({ targetsClients }) => targetsClients);

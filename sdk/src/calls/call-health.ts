@@ -28,7 +28,7 @@ export interface CallHealth {
 
 const known = new WeakMap<Connection, CallHealth>();
 
-/** Returns the connection's health. After a verdict, its calls continue, and later ones are judged anew. */
+/** Returns the connection's health. After a failover, its calls continue, and later ones are judged anew. */
 export function callHealthOf(connection: Connection, connections: Connections): CallHealth {
   const found = known.get(connection);
   if (found !== undefined) return found;

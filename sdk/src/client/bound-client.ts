@@ -7,7 +7,7 @@ import type { Listing, PutOutcome, TxnOutcome } from "../kv/outcome.ts";
 import type { RecipeTxn } from "../kv/txn.ts";
 import type { ConnectionState } from "../options/options.ts";
 import type { Departures } from "../process/departures.ts";
-import type { ContenderReader, SessionClient } from "../recipes/ownership/queue-client.ts";
+import type { ContenderReader, SessionClient } from "../recipes/ownership/recipe-client.ts";
 import type { RunningWork } from "../recipes/ownership/running-work.ts";
 import type { Session } from "../session/session.ts";
 import type { RecipeWatchOptions, Watch } from "../watch/watch-event.ts";

@@ -16,7 +16,7 @@ import { Deadline } from "../process/deadline.ts";
 import { Departures } from "../process/departures.ts";
 import type { CallBoundary } from "../rebuilt-cluster/call-boundary.ts";
 import type { ClientSessions } from "../rebuilt-cluster/registration-sessions.ts";
-import type { ContenderReader, SessionClient } from "../recipes/ownership/queue-client.ts";
+import type { ContenderReader, SessionClient } from "../recipes/ownership/recipe-client.ts";
 import { RunningWork } from "../recipes/ownership/running-work.ts";
 import type { TransactionClient } from "../recipes/stm/transaction.ts";
 import { TransactionQueues } from "../recipes/stm/transaction-queues.ts";

@@ -37,14 +37,14 @@ import { runWhileLocked } from "../recipes/locks/run-while-locked.ts";
 import { Permit } from "../recipes/locks/semaphore.ts";
 import { hasOneKey, runOnce, type WithLockArguments, withWaitLimit } from "../recipes/locks/with-lock.ts";
 import { FencedWrites } from "../recipes/ownership/fenced-writes.ts";
+import { unlessTaken } from "../recipes/ownership/lock-queue.ts";
 import type {
   DetachedLockOptions,
   RunLockedOptions,
   RunOptions,
   WithLockOptions,
 } from "../recipes/ownership/options.ts";
-import { unlessTaken } from "../recipes/ownership/queue.ts";
-import type { SessionClient } from "../recipes/ownership/queue-client.ts";
+import type { SessionClient } from "../recipes/ownership/recipe-client.ts";
 import type { OwnedWork } from "../recipes/ownership/run-while-owned.ts";
 import { type LockContenders, who } from "../recipes/ownership/who.ts";
 import { PartitionWorker } from "../recipes/partitions/partition-worker.ts";

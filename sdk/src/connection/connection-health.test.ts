@@ -68,7 +68,7 @@ it.each([true, false])(
   },
 );
 
-it("only evidence of a quorum ends a verdict", () => {
+it("only evidence of a quorum ends a failover", () => {
   const { health, beat } = waiting(undefined, false);
   beat(500, { noQuorum: true });
   health.responded();

@@ -14,7 +14,7 @@ const SLOWDOWN_MAX = 4;
 export class Uploads {
   /** By the sequence number of the message's last operation. */
   readonly #pending = new Map<bigint, { readonly bytes: number; readonly sentAtMs: number }>();
-  /** A link that has proved to be fast must not delay the verdict on a node that hangs. */
+  /** A link that has proved to be fast must not delay the failover from a node that hangs. */
   #bytesPerMs = UPLOAD_BYTES_PER_MS;
 
   /** The milliseconds that the unanswered messages may need. */

@@ -1,6 +1,6 @@
 import { bounds } from "../bounds.ts";
 import { elapsedMs } from "../process/elapsed.ts";
-import { USUAL_VERDICT_MS } from "./waits.ts";
+import { USUAL_FAILOVER_MS } from "./waits.ts";
 
 /**
  * The factor by which a client lengthens its waits for a node (`waitsFor`).
@@ -29,7 +29,7 @@ export class Patience {
     return this.#hasMetSlowNode;
   }
 
-  /** Called when a node has responded late, but before a verdict. */
+  /** Called when a node has responded late, but before a failover. */
   respondedLate(): void {
     this.#hasMetSlowNode = true;
   }
@@ -82,13 +82,13 @@ export class Patience {
   /** The longest waits are for a cluster that has served nobody for as long as they take. */
   get #intervalMinMs(): number {
     const { factor } = this;
-    return factor * (factor < bounds.servedPatienceMax ? bounds.dialHeadStartMs : USUAL_VERDICT_MS);
+    return factor * (factor < bounds.servedPatienceMax ? bounds.dialHeadStartMs : USUAL_FAILOVER_MS);
   }
 
-  /** Returns undefined after a quiet period, which is at least as long as a verdict on a silent node takes. */
+  /** Returns undefined after a quiet period, which is at least as long as a failover from a silent node takes. */
   #factorAt(atMs: number): number | undefined {
     if (this.#factor === undefined || this.#servedAtMs === undefined) return this.#factor;
-    const quietMs = Math.max(bounds.quietMs, this.#factor * USUAL_VERDICT_MS);
+    const quietMs = Math.max(bounds.quietMs, this.#factor * USUAL_FAILOVER_MS);
     return atMs - this.#servedAtMs >= quietMs ? undefined : this.#factor;
   }
 }

@@ -6,7 +6,7 @@ const fleet = { staggerMs: 1_000, reconnectWindowMs: 2_500 };
 const call = { timeoutMs: 5_000 };
 
 it.each([
-  // The expected waits: verdict, head start, head start of an unaccepted dial, redial, repetition.
+  // The expected waits: failover, head start, head start of an unaccepted dial, redial, repetition.
   ["a client without timeouts", { factor: 1, waiter: call }, [1_000, 200, 200, 1_000, 1_000]],
   ["a patient watch", {}, [8_000, 1_600, 200, 8_000, 8_000]],
   ["a call after an outage", { waiter: call }, [2_500, 1_000, 200, 1_000, 8_000]],
@@ -29,7 +29,7 @@ it.each([
   ],
 ])("gives the waits of %s", (_, situation, expected) => {
   const waits = waitsFor({ factor: 8, hasMetSlowNode: false, fleet: alone, ...situation });
-  const names = ["verdictMs", "headStartMs", "unacceptedHeadStartMs", "redialMs", "repeatMs"];
+  const names = ["failoverMs", "headStartMs", "unacceptedHeadStartMs", "redialMs", "repeatMs"];
   expect(names.map((name) => waits[name])).toEqual(expected);
 });
 

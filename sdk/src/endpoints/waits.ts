@@ -2,11 +2,11 @@ import { bounds } from "../bounds.ts";
 import type { FleetPacing } from "./fleet-pacing.ts";
 
 /** The milliseconds in which a client usually gives up on a node: for a response, and then for any data. */
-export const USUAL_VERDICT_MS = 2 * bounds.silenceTimeoutMs;
+export const USUAL_FAILOVER_MS = 2 * bounds.silenceTimeoutMs;
 
 const UNLIMITED = Number.POSITIVE_INFINITY;
 /** The share of a waiter's time for the node that was serving it. A smaller one makes slow nodes lose sessions. */
-const VERDICT_SHARE = 1 / 2;
+const FAILOVER_SHARE = 1 / 2;
 /**
  * The shares for each further node. Behind one address, several attempts may reach the same hung node. What is left
  * of a TTL shrinks with each attempt, so its share can be larger.
@@ -45,7 +45,7 @@ export interface Waits {
   /** Until a response or a heartbeat is overdue. */
   readonly responseMs: number;
   /** Until a node that does not serve is given up. After half of this time it is pinged. */
-  readonly verdictMs: number;
+  readonly failoverMs: number;
 
   /** For how long a dial, a ping or a small request runs alone, before the next node is tried too. */
   readonly headStartMs: number;
@@ -71,7 +71,7 @@ export interface Waits {
  *
  * 1. Each wait is its usual length times the factor, plus the time that the fleet needs.
  * 2. Whoever waits for one node keeps enough time to try another. So a wait that holds up the next node grows
- *    to at most a share of the waiter's timeout, or of what is left of its TTL. Verdicts are exempt once a node
+ *    to at most a share of the waiter's timeout, or of what is left of its TTL. Failovers are exempt once a node
  *    has proved slow.
  *
  * Invariant: no wait is shorter than usual, or shrinks as the factor grows. So slower nodes never get more work.
@@ -82,20 +82,20 @@ export function waitsFor({ factor, hasMetSlowNode, fleet, waiter = {} }: Situati
   const ttlLeftMs = liveTtlMs(waiter);
   const patientMs = (usualMs: number): number => factor * usualMs + fleet.reconnectWindowMs;
   const attemptMaxMs = Math.min(ATTEMPT_SHARES.timeout * timeoutMs, ATTEMPT_SHARES.ttl * ttlLeftMs);
-  // A verdict replaces a connection. If deadlines could hasten one at slow nodes, the handshakes and hellos would
+  // A failover replaces a connection. If deadlines could hasten one at slow nodes, the handshakes and hellos would
   // keep those nodes overloaded for good.
-  const verdictMaxMs = hasMetSlowNode ? UNLIMITED : VERDICT_SHARE * Math.min(timeoutMs, ttlLeftMs);
+  const failoverMaxMs = hasMetSlowNode ? UNLIMITED : FAILOVER_SHARE * Math.min(timeoutMs, ttlLeftMs);
   return {
     factor,
     responseMs: silenceTimeoutMs + fleet.staggerMs,
-    verdictMs: limited(factor * USUAL_VERDICT_MS, USUAL_VERDICT_MS, verdictMaxMs),
+    failoverMs: limited(factor * USUAL_FAILOVER_MS, USUAL_FAILOVER_MS, failoverMaxMs),
     headStartMs: limited(patientMs(dialHeadStartMs), dialHeadStartMs, attemptMaxMs),
     unacceptedHeadStartMs: limited(dialHeadStartMs + fleet.reconnectWindowMs, dialHeadStartMs, attemptMaxMs),
     redialMs: limited(patientMs(redialMs), redialMs, attemptMaxMs),
     creationMs: factor * bounds.sessionCreationMs,
     repeatMs: patientMs(repeatMs),
     pingSilenceMs: patientMs(silenceTimeoutMs),
-    heldSilenceMs: Math.min(factor, HELD_FACTOR_MAX) * USUAL_VERDICT_MS + fleet.reconnectWindowMs,
+    heldSilenceMs: Math.min(factor, HELD_FACTOR_MAX) * USUAL_FAILOVER_MS + fleet.reconnectWindowMs,
     attemptTimeoutMs: 8 * patientMs(repeatMs),
   };
 }

@@ -6,7 +6,7 @@ import { pauseUnlessAborted, RejectionBackoff } from "../process/retry.ts";
 import { unlessAborted } from "../process/timeout.ts";
 import type { CacheSource } from "../recipes/cache/subtree-feed.ts";
 import { PersistentKey } from "../recipes/discovery/persistent-key.ts";
-import type { SessionClient, SessionSource } from "../recipes/ownership/queue-client.ts";
+import type { SessionClient, SessionSource } from "../recipes/ownership/recipe-client.ts";
 import type { RunningWork } from "../recipes/ownership/running-work.ts";
 import type { Session } from "../session/session.ts";
 import type { CallBoundary } from "./call-boundary.ts";

@@ -101,8 +101,8 @@ export class SessionHealth extends ConnectionHealth {
     this.heartbeat(heartbeat, !this.#isRejected && receivesRequests);
     // The node reports this after a second, but a slow cluster is as slow at every node.
     if (heartbeat.stalled) this.#pool.patience.wasNeeded();
-    const { factor, verdictMs } = this.waits;
-    const hasWaited = factor === 1 || this.waitingForMs >= verdictMs;
+    const { factor, failoverMs } = this.waits;
+    const hasWaited = factor === 1 || this.waitingForMs >= failoverMs;
     this.#setStalled(heartbeat.stalled && hasWaited);
   }
 

@@ -14,7 +14,7 @@ it.each(["withdraw", "retryLater"] as const)("%s returns the result of an earlie
   expect(mutationOutcome(write, { kind, problem }, earlier)).toBe(earlier);
 });
 
-it("reports the verdict's problem if the no-op finds no earlier result", () => {
+it("reports the decision's problem if the no-op finds no earlier result", () => {
   expect(mutationOutcome(write, { kind: "withdraw", problem }, withdrawn)).toBe(problem);
   expect(mutationOutcome(write, { kind: "retryLater", problem }, overloaded)).toBe(problem);
 });

@@ -1,6 +1,6 @@
 import type { Failure } from "../node/failure.ts";
 import { isWithdrawn, type Result } from "../state-machine/index.ts";
-import type { Verdict } from "./admission.ts";
+import type { Decision } from "./admission.ts";
 import { isProblem, type Problem, RequestError } from "./errors.ts";
 import type { Mutation, MutationResults } from "./operation-request.ts";
 
@@ -21,21 +21,21 @@ const withdrawn = new RequestError(
 
 /**
  * Translates the result of a submitted command into the outcome that the client gets. The command was the
- * mutation itself if the verdict is `accept`, and otherwise a no-op under its sequence number.
+ * mutation itself if the decision is `accept`, and otherwise a no-op under its sequence number.
  */
 export function mutationOutcome(
   mutation: Mutation,
-  verdict: Verdict,
+  decision: Decision,
   result: Result | Failure,
 ): Result | Problem {
   if (result.kind === "error") {
     // A withdrawal is a revoke of lease 0. For a client that asks for exactly that, the error is the answer.
     const revokesLeaseZero = mutation.kind === "revoke" && mutation.lease === 0;
     if (isWithdrawn(result) && !revokesLeaseZero) {
-      return verdict.kind === "accept" ? withdrawn : verdict.problem;
+      return decision.kind === "accept" ? withdrawn : decision.problem;
     }
     // The no-op of `retryLater` returns OVERLOADED if it finds no earlier result.
-    if (verdict.kind === "retryLater" && result.code === "OVERLOADED") return verdict.problem;
+    if (decision.kind === "retryLater" && result.code === "OVERLOADED") return decision.problem;
   }
   if (isProblem(result) || result.kind === resultKinds[mutation.kind]) return result;
   // If a client uses one sequence number for two mutations, the second gets the result of the first. A result

@@ -111,38 +111,38 @@ export class Mutations {
     this.#submit(operation, mutation, keys);
   }
 
-  /** Carries out the verdict of admission, and responds once the write has been released. */
+  /** Carries out the decision of admission, and responds once the write has been released. */
   #submit(operation: InFlightOperation<Result>, mutation: CheckedMutation, scannedKeys: number): void {
     const admission = this.#admission.admit(operation.origin, mutation, scannedKeys);
-    const { verdict } = admission;
-    if (verdict.kind === "reject") {
+    const { decision } = admission;
+    if (decision.kind === "reject") {
       admission.release();
-      operation.end(verdict.problem);
+      operation.end(decision.problem);
       return;
     }
     const { body } = mutation;
     const done = (result: Result | Failure): void => {
       admission.release();
-      operation.end(mutationOutcome(body, verdict, result));
+      operation.end(mutationOutcome(body, decision, result));
     };
     const command = commandFor(operation.origin, mutation, admission);
     this.#node.submit(command, done, operation.trace);
   }
 }
 
-/** Returns the command for the log: the mutation if it was accepted, and otherwise the verdict's no-op. */
+/** Returns the command for the log: the mutation if it was accepted, and otherwise the decision's no-op. */
 function commandFor(
   origin: Origin,
   { body, fence }: CheckedMutation,
-  { verdict, bytes }: Admission,
+  { decision, bytes }: Admission,
 ): WeighedCommand {
   const { client, sessionId = 0, sequence = 0, lowestPending: sent = 0, after } = origin;
   const { user } = client;
   // The client may have acknowledged more results while this mutation was queued.
   const lowestPending = Math.max(sent, Math.min(sequence, client.lowestPending ?? 0));
-  if (verdict.kind === "accept") {
+  if (decision.kind === "accept") {
     return { user, sessionId, sequence, lowestPending, after, fence, body, bytes };
   }
-  const noOp = verdict.kind === "retryLater" ? acknowledgement : withdrawal;
+  const noOp = decision.kind === "retryLater" ? acknowledgement : withdrawal;
   return { user, sessionId, sequence, lowestPending, fence: undefined, body: noOp };
 }

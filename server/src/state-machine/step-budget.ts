@@ -1,6 +1,6 @@
 /** The number of keys whose sorting costs one unit, and the batch size in which sorted keys are charged. */
 const KEYS_PER_UNIT = 32;
-const KEYS_PER_LOOK = 1_024;
+const KEYS_PER_CHARGE = 1_024;
 
 /**
  * Splits long operations into steps, so that other work can run in between. One unit is the cost of handling
@@ -43,7 +43,7 @@ export class StepBudget {
    */
   endsBeforeKeys(count: number): boolean {
     this.#keys += count;
-    if (this.#keys < KEYS_PER_LOOK) return false;
+    if (this.#keys < KEYS_PER_CHARGE) return false;
     const units = this.#keys / KEYS_PER_UNIT;
     this.#keys = 0;
     return this.yieldsBefore(units);

@@ -26,7 +26,7 @@ export interface KnownNames {
  * Whether a certificate belongs to a member. "unsettled" means that this node may be missing the log entry
  * that would confirm it.
  */
-export type Verdict = "its own" | "unsettled" | { readonly problem: string };
+export type CertificateMatch = "its own" | "unsettled" | { readonly problem: string };
 
 /**
  * Checks whether a caller's certificate belongs to the member that it claims to be. A trusted authority
@@ -43,7 +43,7 @@ export function judgeCertificate(
   certificate: PeerCertificate,
   known: KnownNames,
   wasAccepted = false,
-): Verdict {
+): CertificateMatch {
   const names = known.namesOf(claim.id);
   // A leader whose address changed is already known, but may still be replicating that change.
   const learnsMembers = known.knownLeader !== 0 && !(wasAccepted && known.knownLeader === claim.id);

@@ -31,7 +31,7 @@ export interface StartLineage {
  * The decision on a caller's start: undefined if it is accepted, or else the start that takes precedence.
  * `undecided`: the recorded process may still be running, and the caller should retry.
  */
-export type StartVerdict = StartLineage | "undecided" | undefined;
+export type StartConflict = StartLineage | "undecided" | undefined;
 
 /**
  * Maximum number of start nonces kept per directory: more than a copy is likely to be restarted unnoticed,

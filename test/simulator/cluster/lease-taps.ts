@@ -110,7 +110,7 @@ before(PeerOutbox.prototype, "queue", (_outbox, to, message) => {
 // A new leader resets the lease timers, and fails all previously pending renewals.
 before(Lessor.prototype, "leaderChanged", () => renewals.delete(currentProcess()));
 
-before(Requests.prototype, "proposeOfLeases", (_requests, command) => {
+before(Requests.prototype, "proposeLeaseCommand", (_requests, command) => {
   if (command.kind === "checkpoint") onCheckpoint(command);
   if (command.kind !== "expire") return;
   const { renewals: mine, nowMs } = here();

@@ -33,7 +33,7 @@ export const availabilityMutations: readonly Mutation[] = [
   }),
   late("lock-waiter-gets-no-heartbeats", "a lock waiter does not notice that its node is silent", {
     file: "sdk/src/watch/watcher.ts",
-    find: "!this.watchesOwnEntry || this.awaitsGrant",
+    find: "!this.watchesOwnEntry || this.awaitsLock",
     replace: "!this.watchesOwnEntry",
   }),
   late("idle-watch-ignores-silence", "a watch does not notice that its node is silent", {

@@ -2,14 +2,14 @@ import { op } from "../../kv/op.ts";
 import { sequentialPath } from "../../kv/sequential-path.ts";
 import { unlessAborted } from "../../process/timeout.ts";
 import { leaveQueue } from "../ownership/departure.ts";
-import type { QueueEntry } from "../ownership/queue.ts";
-import type { QueueClient } from "../ownership/queue-client.ts";
+import type { QueueEntry } from "../ownership/lock-queue.ts";
+import type { RecipeClient } from "../ownership/recipe-client.ts";
 
 /**
  * Pending cleanups by session and barrier key. Each resolves once the entries of all abandoned calls are
  * deleted.
  */
-const withdrawals = new WeakMap<QueueClient, Map<string, Promise<unknown>>>();
+const withdrawals = new WeakMap<RecipeClient, Map<string, Promise<unknown>>>();
 
 /**
  * Creates a party's entry under a barrier's key. If the signal is aborted, rejects and deletes the entry.
@@ -17,7 +17,7 @@ const withdrawals = new WeakMap<QueueClient, Map<string, Promise<unknown>>>();
  * Invariant: the entry is created only after the entries of this session's earlier failed calls are deleted.
  * Otherwise a party that retries would count twice, and the round would start with too few parties.
  */
-export async function arrive(client: QueueClient, key: string, signal: AbortSignal): Promise<QueueEntry> {
+export async function arrive(client: RecipeClient, key: string, signal: AbortSignal): Promise<QueueEntry> {
   signal.throwIfAborted();
   const earlier = withdrawals.get(client)?.get(key);
   if (earlier !== undefined) await unlessAborted(earlier, signal);
@@ -36,7 +36,7 @@ export async function arrive(client: QueueClient, key: string, signal: AbortSign
 }
 
 /** Deletes the entry of an abandoned call in the background. */
-export function withdraw(client: QueueClient, key: string, entering: Promise<QueueEntry>): void {
+export function withdraw(client: RecipeClient, key: string, entering: Promise<QueueEntry>): void {
   const pending = withdrawals.get(client) ?? new Map<string, Promise<unknown>>();
   withdrawals.set(client, pending);
   const gone = entering.then(

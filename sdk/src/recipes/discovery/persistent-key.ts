@@ -21,7 +21,7 @@ import { pause, RETRY_PAUSE_MS, RejectionBackoff } from "../../process/retry.ts"
 import { warn } from "../../process/warning.ts";
 import { deleteFromSession } from "../ownership/departure.ts";
 import { nextSession } from "../ownership/next-session.ts";
-import type { SessionClient, SessionSource } from "../ownership/queue-client.ts";
+import type { SessionClient, SessionSource } from "../ownership/recipe-client.ts";
 
 /** A caller that waits until a value, or a later one, is written. */
 interface Waiter {

@@ -6,7 +6,7 @@ import type { CallOptions } from "../../process/call-options.ts";
 import { Handle } from "../../process/handle.ts";
 import { InterruptiblePause } from "../../process/interruptible-pause.ts";
 import { throwIfAborted, within } from "../../process/timeout.ts";
-import type { SessionSource } from "../ownership/queue-client.ts";
+import type { SessionSource } from "../ownership/recipe-client.ts";
 import { registrationCalls } from "./arguments.ts";
 import { type Health, HealthCheck } from "./health-check.ts";
 import { type InstanceDetails, type InstanceStatus, instanceValue } from "./instance.ts";

@@ -2,7 +2,7 @@ import { etcdEnd, etcdStart, isInQueue, isSequentialEntry, queueStart } from "#c
 import { bounds } from "../../bounds.ts";
 import type { Entry } from "../../kv/entry.ts";
 import type { CallOptions } from "../../process/call-options.ts";
-import type { QueueClient } from "../ownership/queue-client.ts";
+import type { RecipeClient } from "../ownership/recipe-client.ts";
 
 /** Whether an entry is in the queue of `key`. A sequential key that never had a lease is ordinary data. */
 export function isCandidate(key: string, entry: Entry | undefined): entry is Entry {
@@ -14,7 +14,7 @@ export function isCandidate(key: string, entry: Entry | undefined): entry is Ent
  * candidates after the first, which are younger. The names of etcd clients' entries are in no such order.
  */
 export async function readCandidates(
-  client: Pick<QueueClient, "list">,
+  client: Pick<RecipeClient, "list">,
   key: string,
   options: CallOptions,
   leaderOnly = false,

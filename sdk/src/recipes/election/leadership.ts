@@ -3,7 +3,7 @@ import type { CallOptions } from "../../process/call-options.ts";
 import { Contender } from "../ownership/contender.ts";
 import { Held } from "../ownership/held.ts";
 import type { AcquireOptions, WaitListener } from "../ownership/options.ts";
-import type { QueueClient } from "../ownership/queue-client.ts";
+import type { RecipeClient } from "../ownership/recipe-client.ts";
 import { leadershipCalls } from "./arguments.ts";
 
 /** Options of `campaign`. */
@@ -19,16 +19,16 @@ export interface CampaignOptions extends AcquireOptions, WaitListener {}
 export class Leadership extends Held {
   /** @internal */
   static override readonly tracedAs = "leadership";
-  readonly #client: QueueClient;
+  readonly #client: RecipeClient;
 
-  private constructor(client: QueueClient, contender: Contender) {
+  private constructor(client: RecipeClient, contender: Contender) {
     super(contender);
     this.#client = client;
   }
 
   /** Waits to be elected; see `Quorate.campaign`. */
   static async campaign(
-    client: QueueClient,
+    client: RecipeClient,
     key: string,
     name: string,
     options: CampaignOptions,

@@ -3,11 +3,11 @@ import type { Entry } from "../../kv/entry.ts";
 import type { CallOptions } from "../../process/call-options.ts";
 import { interruptible } from "../../process/interruptible-generator.ts";
 import { untilServed } from "../../process/retry.ts";
-import type { QueueClient } from "../ownership/queue-client.ts";
+import type { RecipeClient } from "../ownership/recipe-client.ts";
 import { isCandidate, readCandidates } from "./candidates.ts";
 
 /** The client methods used to observe an election. They keep working when the session is replaced. */
-type QueueReader = Pick<QueueClient, "list" | "watch">;
+type QueueReader = Pick<RecipeClient, "list" | "watch">;
 
 /** The current leader and its fencing token. */
 export interface Leader {

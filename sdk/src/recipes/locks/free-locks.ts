@@ -2,7 +2,7 @@ import { compare } from "../../kv/compare.ts";
 import { op } from "../../kv/op.ts";
 import { sequentialPath } from "../../kv/sequential-path.ts";
 import { Contender } from "../ownership/contender.ts";
-import type { QueueClient } from "../ownership/queue-client.ts";
+import type { RecipeClient } from "../ownership/recipe-client.ts";
 
 /**
  * Acquires the second of the sorted keys and those after it, if there is no key at or below any of the locks.
@@ -13,7 +13,7 @@ import type { QueueClient } from "../ownership/queue-client.ts";
  * The condition on the first key only spares the others the entries that would be taken back.
  */
 export async function acquireLaterIfFree(
-  client: QueueClient,
+  client: RecipeClient,
   sorted: readonly string[],
   value: string | Uint8Array,
   signal: AbortSignal,

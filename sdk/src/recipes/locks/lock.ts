@@ -1,8 +1,8 @@
 import { Contender, type Contention } from "../ownership/contender.ts";
 import { Held } from "../ownership/held.ts";
+import { unlessTaken } from "../ownership/lock-queue.ts";
 import type { LockOptions } from "../ownership/options.ts";
-import { unlessTaken } from "../ownership/queue.ts";
-import type { QueueClient } from "../ownership/queue-client.ts";
+import type { RecipeClient } from "../ownership/recipe-client.ts";
 
 /**
  * A held mutex, read lock or write lock. Locks are granted in FIFO order. A client cannot guarantee mutual
@@ -20,7 +20,7 @@ export class Lock extends Held {
 
   /** Waits for the lock, by default a mutex; see `Quorate.lock`. */
   static async acquire(
-    client: QueueClient,
+    client: RecipeClient,
     key: string,
     options: LockOptions,
     contention?: Contention,
@@ -29,7 +29,7 @@ export class Lock extends Held {
   }
 
   /** Acquires a mutex if it has no holder and no waiters; see `Quorate.tryLock`. */
-  static tryAcquire(client: QueueClient, key: string, options: LockOptions): Promise<Lock | undefined> {
+  static tryAcquire(client: RecipeClient, key: string, options: LockOptions): Promise<Lock | undefined> {
     return unlessTaken(Lock.acquire(client, key, options, { mode: { kind: "mutex", onlyIfFree: true } }));
   }
 

@@ -3,7 +3,7 @@ import { onceAborted } from "../../process/abort-listeners.ts";
 import { Handle } from "../../process/handle.ts";
 import { lazyAbortController } from "../../process/lazy-abort-controller.ts";
 import type { LockOptions } from "../ownership/options.ts";
-import type { QueueClient } from "../ownership/queue-client.ts";
+import type { RecipeClient } from "../ownership/recipe-client.ts";
 import { noteRelease } from "../ownership/run.ts";
 import { WaitAccount } from "../ownership/wait-account.ts";
 import { atMostOnce, whileWaiting } from "../ownership/waiting.ts";
@@ -34,7 +34,7 @@ export class MultiLock extends Handle implements JointOwnership, AsyncDisposable
   }
 
   /** Acquires all of the locks; see `Quorate.lockAll`. */
-  static acquire(client: QueueClient, keys: readonly string[], options: LockOptions): Promise<MultiLock> {
+  static acquire(client: RecipeClient, keys: readonly string[], options: LockOptions): Promise<MultiLock> {
     const { value = "", holdMaxMs } = options;
     const account = new WaitAccount(client, options.timeoutMs);
     const request = { client, value, account, onWait: atMostOnce(options.onWait) };

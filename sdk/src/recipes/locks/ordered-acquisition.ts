@@ -1,7 +1,7 @@
 import { abortWith, onceAborted } from "../../process/abort-listeners.ts";
 import { unlessAborted } from "../../process/timeout.ts";
 import { Contender } from "../ownership/contender.ts";
-import type { QueueClient } from "../ownership/queue-client.ts";
+import type { RecipeClient } from "../ownership/recipe-client.ts";
 import type { WaitAccount } from "../ownership/wait-account.ts";
 import { acquireLaterIfFree } from "./free-locks.ts";
 
@@ -18,7 +18,7 @@ import { acquireLaterIfFree } from "./free-locks.ts";
 
 /** What the contenders of one call share. */
 export interface JointRequest {
-  readonly client: QueueClient;
+  readonly client: RecipeClient;
   readonly value: string | Uint8Array;
   readonly account: WaitAccount;
   readonly onWait: (() => void) | undefined;

@@ -6,9 +6,9 @@ import type { Entry } from "../../kv/entry.ts";
 import { op } from "../../kv/op.ts";
 import type { Leases } from "../../lease/leases.ts";
 import type { ReleaseRequestOptions } from "../ownership/options.ts";
-import type { QueueClient } from "../ownership/queue-client.ts";
+import type { RecipeClient } from "../ownership/recipe-client.ts";
 
-type ReleaseRequestClient = Pick<QueueClient, "list" | "txn"> & Pick<Leases, "leaseStatus">;
+type ReleaseRequestClient = Pick<RecipeClient, "list" | "txn"> & Pick<Leases, "leaseStatus">;
 
 /**
  * Asks all owners of a key to release it; see `Quorate.requestRelease`. Invariant: the request reaches only

@@ -1,6 +1,6 @@
 import { RejectionWarning } from "../../process/rejection-warning.ts";
 import type { AcquireOptions, RunLockedOptions } from "../ownership/options.ts";
-import type { SessionClient, SessionSource } from "../ownership/queue-client.ts";
+import type { SessionClient, SessionSource } from "../ownership/recipe-client.ts";
 import { type OwnedWork, runWhileOwned } from "../ownership/run-while-owned.ts";
 import { Lock } from "./lock.ts";
 

@@ -1,7 +1,7 @@
 import { Contender } from "../ownership/contender.ts";
 import { Held } from "../ownership/held.ts";
 import type { LockOptions } from "../ownership/options.ts";
-import type { QueueClient } from "../ownership/queue-client.ts";
+import type { RecipeClient } from "../ownership/recipe-client.ts";
 
 /**
  * A semaphore permit that this client holds. Pass it as `fence` with every write that only a holder may make.
@@ -15,7 +15,7 @@ export class Permit extends Held {
   static override readonly tracedAs = "permit";
   /** Waits for a permit; see `Quorate.semaphore`. With `onlyIfFree`, rejects with Taken instead. */
   static async acquire(
-    client: QueueClient,
+    client: RecipeClient,
     key: string,
     permits: number,
     options: LockOptions,

@@ -8,12 +8,12 @@ import { leaveQueue, untilLeft } from "./departure.ts";
 import type { Entered } from "./enter-queue.ts";
 import { HoldExceeded } from "./hold-limit.ts";
 import { beginHold, type HoldEnd, type HoldKind } from "./hold-observer.ts";
+import { mutex, queuesOf } from "./lock-queue.ts";
 import type { AcquireOptions, HoldLimit, WaitListener } from "./options.ts";
 import { deletedError, type OwnEntry } from "./own-entry.ts";
 import { recordOwned } from "./owned-keys.ts";
-import { mutex, queuesOf } from "./queue.ts";
-import type { QueueClient } from "./queue-client.ts";
 import { type Admitted, type QueueListeners, waitInQueue } from "./queue-wait.ts";
+import type { RecipeClient } from "./recipe-client.ts";
 import { WaitAccount } from "./wait-account.ts";
 import { atMostOnce, whileWaiting } from "./waiting.ts";
 
@@ -43,7 +43,7 @@ export class Contender implements Ownership {
   readonly shared: boolean;
   /** The path of the contender's queue entry. */
   readonly path: string;
-  readonly #client: QueueClient;
+  readonly #client: RecipeClient;
   readonly #own: OwnEntry;
   readonly #unsubscribe: () => void;
   readonly #disown: () => void;
@@ -59,7 +59,7 @@ export class Contender implements Ownership {
   #departure: Promise<void> | undefined;
 
   private constructor(
-    client: QueueClient,
+    client: RecipeClient,
     { entry, own }: Admitted,
     shared: boolean,
     holdMaxMs?: number,
@@ -89,7 +89,7 @@ export class Contender implements Ownership {
    * Taken instead of waiting.
    */
   static acquire(
-    client: QueueClient,
+    client: RecipeClient,
     key: string,
     value: string | Uint8Array,
     options: AcquireOptions & WaitListener & HoldLimit,

@@ -8,8 +8,8 @@ import {
 } from "../../errors/quorate-error.ts";
 import type { CallOptions } from "../../process/call-options.ts";
 import { pause, RETRY_PAUSE_MS } from "../../process/retry.ts";
-import type { QueueEntry } from "./queue.ts";
-import type { QueueClient } from "./queue-client.ts";
+import type { QueueEntry } from "./lock-queue.ts";
+import type { RecipeClient } from "./recipe-client.ts";
 
 /**
  * Deletes a contender's entry, which would otherwise block the queue for as long as the session lives, and
@@ -17,7 +17,7 @@ import type { QueueClient } from "./queue-client.ts";
  * alone. `onMissing` is called if another client had deleted the entry.
  */
 export function leaveQueue(
-  client: QueueClient,
+  client: RecipeClient,
   { key, path, token }: QueueEntry,
   onMissing?: () => void,
 ): Promise<void> {
@@ -30,7 +30,7 @@ export function leaveQueue(
  * Waits for an entry's removal. Rejects with OutcomeUnknown after the request timeout; the removal continues
  * in the background.
  */
-export function untilLeft(client: QueueClient, key: string, departure: Promise<void>): Promise<void> {
+export function untilLeft(client: RecipeClient, key: string, departure: Promise<void>): Promise<void> {
   const { requestTimeoutMs } = client;
   return client.departures.wait(departure, () => {
     const message = `release ${key}: no response within ${duration(requestTimeoutMs)}; the release continues in the background`;

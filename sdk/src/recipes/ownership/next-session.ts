@@ -1,5 +1,5 @@
 import { retryTemporary } from "../../process/retry.ts";
-import type { SessionClient, SessionSource } from "./queue-client.ts";
+import type { SessionClient, SessionSource } from "./recipe-client.ts";
 
 /**
  * Waits indefinitely for a live session, for use by long-running recipes. Retries later if too many calls are

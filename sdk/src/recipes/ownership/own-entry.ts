@@ -5,8 +5,8 @@ import type { Entry } from "../../kv/entry.ts";
 import type { LockMode } from "../../kv/lock-put.ts";
 import { retryTemporary } from "../../process/retry.ts";
 import type { AwaitedLock } from "../../watch/watch-event.ts";
-import type { QueueEntry } from "./queue.ts";
-import type { QueueClient } from "./queue-client.ts";
+import type { QueueEntry } from "./lock-queue.ts";
+import type { RecipeClient } from "./recipe-client.ts";
 
 const ACQUIRED = Promise.resolve();
 
@@ -14,7 +14,7 @@ const ACQUIRED = Promise.resolve();
  * Builds the error for a missing queue entry, which either expired with the session or was deleted by another
  * client.
  */
-export function goneError(client: QueueClient, entry: QueueEntry): QuorateError {
+export function goneError(client: RecipeClient, entry: QueueEntry): QuorateError {
   // The client's TTL estimate runs out before the servers' does, so the entry cannot have expired unless
   // `lapsed` is true.
   return client.lapsed
@@ -33,7 +33,7 @@ export function deletedError({ key, path }: QueueEntry): Fenced {
  * place.
  */
 export class OwnEntry {
-  readonly #client: QueueClient;
+  readonly #client: RecipeClient;
   readonly #entry: QueueEntry;
   /** Aborts the read of the entry after a compaction. */
   #reading: AbortController | undefined;
@@ -49,7 +49,7 @@ export class OwnEntry {
   #waiting: AwaitedLock | undefined;
 
   /** `mode` is given if the entry has to wait for its lock. */
-  constructor(client: QueueClient, entry: QueueEntry, mode: LockMode | undefined) {
+  constructor(client: RecipeClient, entry: QueueEntry, mode: LockMode | undefined) {
     this.#client = client;
     this.#entry = entry;
     if (mode !== undefined) {

@@ -3,7 +3,7 @@ import { detachedRemainingMs } from "#common/recipes/lock-holders";
 import { etcdEnd, etcdStart, isEtcdContender, queueStart } from "#common/recipes/lock-queues";
 import type { LockContender } from "../../errors/lock-wait.ts";
 import { PermissionDenied } from "../../errors/quorate-error.ts";
-import type { ContenderReader } from "./queue-client.ts";
+import type { ContenderReader } from "./recipe-client.ts";
 import { described } from "./who.ts";
 
 /** The reads that each client has in progress, by name, so that a burst of its calls needs only a few. */

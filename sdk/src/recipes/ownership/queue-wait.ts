@@ -6,9 +6,9 @@ import { pause } from "../../process/retry.ts";
 import { unlessAborted, untilDeadline } from "../../process/timeout.ts";
 import { leaveQueue } from "./departure.ts";
 import { type Entered, type EntryRequest, enterQueue, untilEntered } from "./enter-queue.ts";
+import type { QueueEntry } from "./lock-queue.ts";
 import { goneError, OwnEntry } from "./own-entry.ts";
-import type { QueueEntry } from "./queue.ts";
-import type { QueueClient } from "./queue-client.ts";
+import type { RecipeClient } from "./recipe-client.ts";
 import { keepDespiteAbort } from "./waiting.ts";
 
 /** The delay before checking again whether the session may have expired, in milliseconds. */
@@ -42,7 +42,7 @@ export interface Admitted {
  * a cancellation or the end of the session; this function does if the entry is deleted or cannot be watched.
  */
 export async function waitInQueue(
-  client: QueueClient,
+  client: RecipeClient,
   request: LockEntryRequest,
   listeners: QueueListeners,
   stop: AbortController,
@@ -93,7 +93,7 @@ export async function waitInQueue(
 
 /** Replaces the entry of a semaphore's waiter with a holder's. Only an entry in `held` counts as a permit. */
 async function moveToHolders(
-  client: QueueClient,
+  client: RecipeClient,
   { key, value }: EntryRequest,
   waiter: QueueEntry,
   withdraw: AbortSignal,
@@ -110,7 +110,7 @@ async function moveToHolders(
 }
 
 /** Waits for an entry's removal, but not beyond an abort or the request timeout. Never rejects. */
-function waitForRemoval(client: QueueClient, removal: Promise<void>, signal: AbortSignal): Promise<void> {
+function waitForRemoval(client: RecipeClient, removal: Promise<void>, signal: AbortSignal): Promise<void> {
   const timedOut = (): QuorateError => new DeadlineExceeded("no response to the removal of a queue entry");
   return untilDeadline(removal, client.requestTimeoutMs, timedOut, signal).catch(() => undefined);
 }

@@ -10,7 +10,7 @@ import { isCancellation } from "./cancellation.ts";
 import { Held } from "./held.ts";
 import { HoldExceeded } from "./hold-limit.ts";
 import type { RunFailure } from "./options.ts";
-import type { SessionClient } from "./queue-client.ts";
+import type { SessionClient } from "./recipe-client.ts";
 import { isLost } from "./run.ts";
 
 /** A run of a long-running recipe's work that has thrown. */

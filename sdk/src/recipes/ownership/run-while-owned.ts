@@ -8,7 +8,7 @@ import { pause, RETRY_PAUSE_MS, RestartPause } from "../../process/retry.ts";
 import type { Held } from "./held.ts";
 import { nextSession } from "./next-session.ts";
 import type { AcquireOptions, RunOptions } from "./options.ts";
-import type { SessionClient, SessionSource } from "./queue-client.ts";
+import type { SessionClient, SessionSource } from "./recipe-client.ts";
 import { isLost } from "./run.ts";
 import { failureOf, warnOfFailure } from "./run-failure.ts";
 

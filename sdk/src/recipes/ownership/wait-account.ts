@@ -7,8 +7,8 @@ import { abortWith } from "../../process/abort-listeners.ts";
 import { after, type LongTimer } from "../../process/long-timer.ts";
 import { unlessAborted } from "../../process/timeout.ts";
 import { ownsAny } from "./owned-keys.ts";
-import type { QueueClient } from "./queue-client.ts";
 import { describeHolder, type QueueSurvey, surveyQueues } from "./queue-survey.ts";
+import type { RecipeClient } from "./recipe-client.ts";
 import { described } from "./who.ts";
 
 /** The share of a timeout by which its explanation may delay the error. */
@@ -34,7 +34,7 @@ const SURVEY_ROUND_TRIPS = 2;
  * the cluster is too distant to respond afterwards; then it starts less than `EXPLANATION_MS_MAX` earlier.
  */
 export class WaitAccount {
-  readonly #client: QueueClient;
+  readonly #client: RecipeClient;
   readonly #deadlineMs: number;
   /** By how long the explanation may delay the error. */
   readonly #allowanceMs: number;
@@ -47,7 +47,7 @@ export class WaitAccount {
   /** The queue shortly before the deadline. It is used if no later read completes in time. */
   #earlySurvey: QueueSurvey | undefined;
 
-  constructor(client: QueueClient, timeoutMs = Number.POSITIVE_INFINITY) {
+  constructor(client: RecipeClient, timeoutMs = Number.POSITIVE_INFINITY) {
     this.#client = client;
     this.#deadlineMs = performance.now() + timeoutMs;
     const shareMs = EXPLANATION_SHARE * timeoutMs;

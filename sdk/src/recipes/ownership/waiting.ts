@@ -6,7 +6,7 @@ import { onAbort } from "../../process/abort-listeners.ts";
 import { Deadline } from "../../process/deadline.ts";
 import { LightAbortController } from "../../process/light-abort-controller.ts";
 import type { AcquireOptions } from "./options.ts";
-import type { QueueClient } from "./queue-client.ts";
+import type { RecipeClient } from "./recipe-client.ts";
 import type { WaitAccount } from "./wait-account.ts";
 
 /** The errors that ended a wait before any abort. A set, because `lockAll` nests one wait in another. */
@@ -35,7 +35,7 @@ export function atMostOnce(listener: (() => void) | undefined): (() => void) | u
  * SessionExpired, HistoryChanged or Closed if the session ends. `account` explains a timeout.
  */
 export async function whileWaiting<T>(
-  client: QueueClient,
+  client: RecipeClient,
   key: string,
   { signal, timeoutMs = Number.POSITIVE_INFINITY }: AcquireOptions,
   work: (stop: AbortController) => Promise<T>,

@@ -12,7 +12,7 @@ import type { CallOptions } from "../../process/call-options.ts";
 import { timeLeft } from "../../process/time-left.ts";
 import { throwIfAborted } from "../../process/timeout.ts";
 import { warn } from "../../process/warning.ts";
-import type { ContenderReader } from "./queue-client.ts";
+import type { ContenderReader } from "./recipe-client.ts";
 
 /** The holders and waiters of a lock, semaphore or election. */
 export interface LockContenders {

@@ -8,7 +8,7 @@ import { RejectionWarning } from "../../process/rejection-warning.ts";
 import { isCancellation } from "../ownership/cancellation.ts";
 import { Held } from "../ownership/held.ts";
 import type { RunListeners } from "../ownership/options.ts";
-import type { SessionSource } from "../ownership/queue-client.ts";
+import type { SessionSource } from "../ownership/recipe-client.ts";
 import { warnOfFailure } from "../ownership/run-failure.ts";
 import { type OwnedWork, runWhileOwned } from "../ownership/run-while-owned.ts";
 import type { Group } from "./group.ts";

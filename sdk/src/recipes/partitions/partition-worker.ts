@@ -9,7 +9,7 @@ import { enclosingMarkers, runMarked } from "../../process/work-context.ts";
 import { Cache } from "../cache/cache.ts";
 import type { CacheSource } from "../cache/subtree-feed.ts";
 import { PersistentKey } from "../discovery/persistent-key.ts";
-import type { SessionSource } from "../ownership/queue-client.ts";
+import type { SessionSource } from "../ownership/recipe-client.ts";
 import type { OwnedWork } from "../ownership/run-while-owned.ts";
 import { partitionWorkerCalls } from "./arguments.ts";
 import { type Group, readGroup } from "./group.ts";

@@ -1,7 +1,7 @@
 import { Contender } from "../ownership/contender.ts";
 import { Held } from "../ownership/held.ts";
 import type { AcquireOptions } from "../ownership/options.ts";
-import type { QueueClient } from "../ownership/queue-client.ts";
+import type { RecipeClient } from "../ownership/recipe-client.ts";
 
 /** A partition number and the assignment that granted it. */
 interface Assigned {
@@ -29,7 +29,7 @@ export class Partition extends Held {
    * Waits until the previous owner has released the partition. `worker` is stored in the key for diagnostics.
    */
   static async acquire(
-    client: QueueClient,
+    client: RecipeClient,
     key: string,
     assigned: Assigned,
     worker: string,

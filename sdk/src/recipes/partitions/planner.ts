@@ -2,7 +2,7 @@ import type { QuorateError } from "../../errors/quorate-error.ts";
 import { CompareFailed } from "../../kv/compare-failed.ts";
 import { RejectionWarning } from "../../process/rejection-warning.ts";
 import { RETRY_PAUSE_MS } from "../../process/retry.ts";
-import type { SessionSource } from "../ownership/queue-client.ts";
+import type { SessionSource } from "../ownership/recipe-client.ts";
 import type { Group } from "./group.ts";
 
 /** The maximum rebalancing delay while workers keep joining and leaving, as a multiple of `settleMs`. */

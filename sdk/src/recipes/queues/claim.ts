@@ -4,7 +4,7 @@ import type { Entry } from "../../kv/entry.ts";
 import { op } from "../../kv/op.ts";
 import { sequentialPath } from "../../kv/sequential-path.ts";
 import { deleteFromSession, leaveQueue } from "../ownership/departure.ts";
-import type { QueueClient } from "../ownership/queue-client.ts";
+import type { RecipeClient } from "../ownership/recipe-client.ts";
 
 /**
  * How many deliveries of one message may end in a shutdown without counting against `attemptsMax`. Without a
@@ -42,7 +42,7 @@ export function countedAttempts({ attempt, interruptions }: Claim, attemptsMax: 
 type Ending = "abandoned" | "interrupted" | "unseen";
 
 /** Returns a message to the queue, and resolves once another receiver can get it. Never rejects. */
-export async function giveBack(client: QueueClient, claim: Claim, ending: Ending): Promise<void> {
+export async function giveBack(client: RecipeClient, claim: Claim, ending: Ending): Promise<void> {
   const { place, token, attempt } = claim;
   const key = claimOf(place.path);
   const own = { key, path: sequentialPath(key, token), token };

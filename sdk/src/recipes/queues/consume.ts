@@ -5,7 +5,7 @@ import { runError, storedReason } from "../../errors/thrown-text.ts";
 import { onceAborted } from "../../process/abort-listeners.ts";
 import { RejectionWarning } from "../../process/rejection-warning.ts";
 import { pause, RETRY_PAUSE_MS, retryTemporary } from "../../process/retry.ts";
-import type { SessionSource } from "../ownership/queue-client.ts";
+import type { SessionSource } from "../ownership/recipe-client.ts";
 import { DRAIN_MS, type Run } from "../ownership/run.ts";
 import { warnOfFailure } from "../ownership/run-failure.ts";
 import type { OwnedWork } from "../ownership/run-while-owned.ts";

@@ -13,7 +13,7 @@ import { Handle } from "../../process/handle.ts";
 import { pause, RETRY_PAUSE_MS } from "../../process/retry.ts";
 import { timeLeft } from "../../process/time-left.ts";
 import type { AcquireOptions } from "../ownership/options.ts";
-import type { QueueClient, SessionSource } from "../ownership/queue-client.ts";
+import type { RecipeClient, SessionSource } from "../ownership/recipe-client.ts";
 import type { OwnedWork } from "../ownership/run-while-owned.ts";
 import { whileWaiting } from "../ownership/waiting.ts";
 import { queueCalls } from "./arguments.ts";
@@ -59,7 +59,7 @@ export class MessageQueue extends Handle {
   readonly #attemptsMax: number;
   readonly #lengthLimit: LengthLimit;
   /** For each session, the object that claims messages on behalf of its receivers. */
-  readonly #claimants = new WeakMap<QueueClient, Claimant>();
+  readonly #claimants = new WeakMap<RecipeClient, Claimant>();
 
   constructor(
     client: MessageClient,
@@ -220,7 +220,7 @@ export class MessageQueue extends Handle {
   }
 
   async #next(
-    client: QueueClient,
+    client: RecipeClient,
     signal: AbortSignal,
     isShuttingDown: () => boolean,
   ): Promise<{ readonly message: Message; readonly claim: Claim }> {

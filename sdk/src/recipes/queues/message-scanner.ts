@@ -1,6 +1,6 @@
 import { type MessageLocation, messageOfClaim, type QueuePaths } from "#common/recipes/message-queues";
 import type { ClusterClock } from "../../cluster/cluster-clock.ts";
-import type { QueueClient } from "../ownership/queue-client.ts";
+import type { RecipeClient } from "../ownership/recipe-client.ts";
 
 /**
  * The minimum and maximum number of unclaimed messages that one scan finds, so that receivers can claim
@@ -28,7 +28,7 @@ interface ScanResult {
 
 /** The inputs of a queue scan. */
 export interface ScanContext {
-  readonly client: QueueClient;
+  readonly client: RecipeClient;
   readonly paths: QueuePaths;
   readonly clock: ClusterClock;
   readonly signal: AbortSignal;

@@ -9,7 +9,7 @@ import type { TxnOp } from "../../kv/txn.ts";
 import type { CallOptions } from "../../process/call-options.ts";
 import { Handle } from "../../process/handle.ts";
 import { lazyAbortController } from "../../process/lazy-abort-controller.ts";
-import type { QueueClient } from "../ownership/queue-client.ts";
+import type { RecipeClient } from "../ownership/recipe-client.ts";
 import { noteRelease } from "../ownership/run.ts";
 import { messageCalls } from "./arguments.ts";
 import { type Claim, countedAttempts, giveBack } from "./claim.ts";
@@ -52,7 +52,7 @@ export function isRetryRequested(message: Message): boolean {
 export class Message extends Handle implements Ownership, AsyncDisposable {
   /** @internal */
   static readonly tracedAs = "message";
-  readonly #client: QueueClient;
+  readonly #client: RecipeClient;
   readonly #paths: QueuePaths;
   readonly #claim: Claim;
   readonly #attemptsMax: number;
@@ -70,7 +70,7 @@ export class Message extends Handle implements Ownership, AsyncDisposable {
   #givenBack: Promise<void> = Promise.resolve();
 
   constructor(
-    client: QueueClient,
+    client: RecipeClient,
     paths: QueuePaths,
     { claim, attemptsMax, isShuttingDown }: Delivery,
     clock: ClusterClock,

@@ -15,7 +15,7 @@ import { abortWith, onceAborted } from "../../process/abort-listeners.ts";
 import { retryTemporary } from "../../process/retry.ts";
 import { untilDeadline } from "../../process/timeout.ts";
 import type { WatchEvent } from "../../watch/watch-event.ts";
-import type { QueueClient } from "../ownership/queue-client.ts";
+import type { RecipeClient } from "../ownership/recipe-client.ts";
 import { type Claim, giveBack } from "./claim.ts";
 import { MessageScanner, type ScanContext } from "./message-scanner.ts";
 
@@ -38,7 +38,7 @@ interface Receiver {
  * first message, and each would scan past the others' claims.
  */
 export class Claimant {
-  readonly #client: QueueClient;
+  readonly #client: RecipeClient;
   readonly #paths: QueuePaths;
   readonly #clock: ClusterClock;
   readonly #scanner = new MessageScanner();
@@ -49,7 +49,7 @@ export class Claimant {
   /** The number of consecutive claim races lost to other clients. */
   #misses = 0;
 
-  constructor(client: QueueClient, paths: QueuePaths, clock: ClusterClock) {
+  constructor(client: RecipeClient, paths: QueuePaths, clock: ClusterClock) {
     this.#clock = clock;
     this.#client = client;
     this.#paths = paths;
@@ -138,7 +138,7 @@ export class Claimant {
 
 /** Claims a message; undefined if another client claimed it first. */
 async function claimOrGiveBack(
-  client: QueueClient,
+  client: RecipeClient,
   place: MessageLocation,
   signal: AbortSignal,
 ): Promise<Claim | undefined> {
@@ -157,7 +157,7 @@ async function claimOrGiveBack(
 }
 
 async function claimPlace(
-  client: QueueClient,
+  client: RecipeClient,
   place: MessageLocation,
   withdraw: AbortSignal,
 ): Promise<Claim | undefined> {

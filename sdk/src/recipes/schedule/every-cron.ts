@@ -13,7 +13,7 @@ import { Held } from "../ownership/held.ts";
 import { HoldExceeded } from "../ownership/hold-limit.ts";
 import { beginHold } from "../ownership/hold-observer.ts";
 import type { AcquireOptions } from "../ownership/options.ts";
-import type { SessionClient, SessionSource } from "../ownership/queue-client.ts";
+import type { SessionClient, SessionSource } from "../ownership/recipe-client.ts";
 import { DRAIN_MS, isLost, type Run } from "../ownership/run.ts";
 import { warnOfFailure } from "../ownership/run-failure.ts";
 import { runWhileOwned } from "../ownership/run-while-owned.ts";

@@ -5,9 +5,9 @@ import type { CallOptions } from "../../process/call-options.ts";
 import { within } from "../../process/timeout.ts";
 import { Contender } from "../ownership/contender.ts";
 import { Held } from "../ownership/held.ts";
-import { Taken } from "../ownership/queue.ts";
-import type { QueueClient } from "../ownership/queue-client.ts";
+import { Taken } from "../ownership/lock-queue.ts";
 import type { QueueListeners } from "../ownership/queue-wait.ts";
+import type { RecipeClient } from "../ownership/recipe-client.ts";
 import type { RunningWork } from "../ownership/running-work.ts";
 import { runCallback } from "./web-lock-callback.ts";
 import { nameOfSegment, segmentOfName } from "./web-lock-names.ts";
@@ -63,7 +63,7 @@ interface ManagerClient {
   routeAcquire<T>(
     action: string,
     options: CallOptions,
-    begin: (client: QueueClient) => Promise<T>,
+    begin: (client: RecipeClient) => Promise<T>,
   ): Promise<T>;
   /** Reads the names of all keys below a path. */
   walk(path: string): AsyncIterable<Entry>;

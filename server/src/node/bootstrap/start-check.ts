@@ -1,4 +1,4 @@
-import { type StartLineage, type StartVerdict, startText } from "../../transport/start-lineage.ts";
+import { type StartConflict, type StartLineage, startText } from "../../transport/start-lineage.ts";
 
 /** The dependencies of `StartCheck`. */
 export interface StartCheckParts {
@@ -34,7 +34,7 @@ export class StartCheck {
   }
 
   /** `caller` must descend from `known`, the member's recorded start. */
-  judge(id: number, caller: StartLineage, known: StartLineage): StartVerdict {
+  judge(id: number, caller: StartLineage, known: StartLineage): StartConflict {
     const text = startText(caller);
     const probe = this.#probes.get(id);
     const found = probe?.caller === text ? probe.found : undefined;

@@ -32,7 +32,7 @@ function leading(
     self: 1,
     raft: { leader: 1, term: 1, isCaughtUpLeader: true, isConfirmedBy: (_from, term) => term === 1 },
     state: t,
-    requests: { read, proposeOfLeases: (command, settled) => proposed.push({ command, settled }) },
+    requests: { read, proposeLeaseCommand: (command, settled) => proposed.push({ command, settled }) },
     revocations: { scan: () => 0, has: () => false },
     outbox: { queue: () => undefined },
     logger: pino({ level: "silent" }),

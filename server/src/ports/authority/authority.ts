@@ -5,7 +5,7 @@ const WITH_PRIORITY = 0x20;
 /** The index of `:authority` in HPACK's static table. */
 const AUTHORITY = 1;
 /** The prefixes of invalid authorities, as text and as HPACK Huffman bits. */
-const NO_AUTHORITIES: readonly (readonly [begin: string, coded: string])[] = [
+const INVALID_PREFIXES: readonly (readonly [begin: string, coded: string])[] = [
   ["#", "111111111010"],
   ["http:/", "10011101001010011010111011100011000"],
   ["https:/", "1001110100101001101011010001011100011000"],
@@ -42,7 +42,7 @@ function replace(bytes: Buffer, at: number, end: number): boolean {
   const text = isCoded
     ? Array.from(begin, (byte) => byte.toString(2).padStart(8, "0")).join("")
     : begin.toString("latin1");
-  if (!NO_AUTHORITIES.some(([plain, coded]) => text.startsWith(isCoded ? coded : plain))) return false;
+  if (!INVALID_PREFIXES.some(([plain, coded]) => text.startsWith(isCoded ? coded : plain))) return false;
   bytes.writeUInt8(bytes.readUInt8(at) & 0x7f, at);
   bytes.fill("-", next, end);
   return true;

@@ -19,7 +19,7 @@ export interface ContenderReader extends Pick<Leases, "leaseStatus" | "leases"> 
 }
 
 /** The client methods and session state that locks, and the recipes built on them, use. */
-export interface QueueClient {
+export interface RecipeClient {
   list(path: string, options?: ListOptions): Promise<Listing>;
   put(path: string, value: string | Uint8Array, options?: PutOptions): Promise<PutOutcome>;
   txn(spec: RecipeTxn, options?: MutationOptions & WithdrawOptions): Promise<TxnOutcome>;
@@ -53,7 +53,7 @@ export interface QueueClient {
  * A client's calls, bound to one session and failing once it ends. All session-bound keys are created through
  * them.
  */
-export interface SessionClient extends QueueClient {
+export interface SessionClient extends RecipeClient {
   readonly sessionId: number;
 }
 

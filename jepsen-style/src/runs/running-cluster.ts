@@ -15,7 +15,7 @@ export interface RunningCluster extends Access {
  * Says what a run is about to write to an existing cluster, and returns a function that removes it. Unless
  * that succeeds, the process prints how to remove it when it exits, for whatever reason.
  */
-export function beginVisit(
+export function prepareCleanUp(
   { endpoints, runKeys, cleanAdvice }: RunningCluster,
   credentials: Credentials,
   report: (line: string) => void,
