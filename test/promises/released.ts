@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { mkdirSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { root } from "../cli/cli-run.js";
+import { root } from "../cli/cli-run.ts";
 
 const folder = join(root, "test", "promises", "released");
 
