@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { OLDEST_LEVEL as LEVEL } from "#common/feature-levels";
 import { acknowledgement, type Command, SESSION_RESERVED_BYTES } from "../../state-machine/index.ts";
+import { SESSION_RESERVE_LEVEL as LEVEL } from "../../state-machine/limits.ts";
 import { del, put, TestMachine } from "../../state-machine/machine.test-support.ts";
 import { SessionWrites } from "../session-writes.ts";
 import { acknowledgeResults } from "./acknowledgements.ts";
