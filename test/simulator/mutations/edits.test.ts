@@ -14,7 +14,6 @@ it.each([
     "a(); if (this.#ofLeases) send(to, ofLeases); b();",
     "a(); send(to, !this.#ofLeases); b();",
   ],
-  ["has other names", "if (this.#isRenewal) post(to, isRenewal);", "post(to, !this.#isRenewal);"],
   [
     "was formatted again",
     "if (this.#ofLeases)\n  send(\n    to,\n    ofLeases,\n  );",
@@ -25,13 +24,9 @@ it.each([
 });
 
 it.each([
-  [
-    "uses another name, while the file still has the quoted one",
-    "send(); if (this.#ofLeases) drop(to, ofLeases);",
-    0,
-  ],
+  ["uses another name", "if (this.#ofLeases) drop(to, ofLeases);", 0],
   ["has another structure", "if (!this.#ofLeases) send(to, ofLeases);", 0],
-  ["fits twice", "if (this.#a) send(to, a); if (this.#b) send(to, b);", 2],
+  ["fits twice", `${edit.find} ${edit.find}`, 2],
 ])("rejects code that %s", (_, source, places) => {
   expect(() => mutated(source)).toThrow(`mutation bug: the text to replace occurs ${places} times in a.ts`);
 });

@@ -12,7 +12,7 @@ export type Promised = InvariantName | "LIVE" | "ASSERT";
 export interface Edit {
   /** Path from the root of the checkout. */
   readonly file: string;
-  /** The text to replace, which must occur exactly once in the file, apart from layout and renames. */
+  /** The text to replace, which must occur exactly once in the file, apart from layout. */
   readonly find: string;
   readonly replace: string;
 }

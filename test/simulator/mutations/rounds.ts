@@ -21,7 +21,7 @@ export const roundMutations: readonly Mutation[] = [
     edits: [
       {
         file: barrier,
-        find: "isQueued(this.key, entry) && roundOf(entry) === this.round",
+        find: "isSequentialEntry(this.key, entry) && roundOf(entry) === this.round",
         replace: "entry.path === this.#entry.path",
       },
     ],
