@@ -6,7 +6,6 @@ import { fileURLToPath } from "node:url";
 export const programs = {
   "cli/main": "cli/src/main.ts",
   "cli/guardian-process": "cli/src/commands/lock/guardian-process.ts",
-  "cli/follow-parent": "cli/src/commands/dev/follow-parent.ts",
   "server/main": "server/src/main.ts",
   "server/memory": "server/src/memory-main.ts",
   "server/repair": "server/src/repair/index.ts",

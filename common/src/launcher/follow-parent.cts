@@ -3,7 +3,7 @@
 //
 // This is CommonJS because `--import` would make Node.js load the server through its slower ES module loader.
 process.stdin.on("error", () => {});
-process.stdin.on("close", () => process.kill(process.pid, "SIGKILL"));
+process.stdin.on("close", () => process.kill(process.pid, process.env.FOLLOW_PARENT_SIGNAL ?? "SIGKILL"));
 process.stdin.resume();
 // This pipe must not keep the process alive.
 if ("unref" in process.stdin && typeof process.stdin.unref === "function") process.stdin.unref();

@@ -17,6 +17,8 @@ export interface LaunchOptions {
   readonly output: Output;
   /** Gives the process its own process group, so that resuming its parent's group does not resume it. */
   readonly detached?: boolean;
+  /** Makes a `serverCommand` stop as on SIGTERM when this process ends, instead of being killed. */
+  readonly stopsGracefully?: boolean;
 }
 
 /** How a process ended. */
@@ -37,7 +39,9 @@ export class LaunchedProcess {
   readonly ended: Promise<ProcessEnd>;
   #hasEnded = false;
 
-  constructor([program, ...args]: Command, { env, output, detached = false }: LaunchOptions) {
+  constructor([program, ...args]: Command, options: LaunchOptions) {
+    const { output, detached = false, stopsGracefully = false } = options;
+    const env = stopsGracefully ? { ...options.env, FOLLOW_PARENT_SIGNAL: "SIGTERM" } : options.env;
     if (output.kind === "file") {
       const log = openSync(output.path, "a");
       this.child = spawn(program, args, { stdio: ["pipe", log, log], env, detached });
@@ -47,7 +51,7 @@ export class LaunchedProcess {
       this.child.stderr?.setEncoding("utf8").on("data", output.onText);
     }
     this.child.stdin?.on("error", () => undefined);
-    killOnExit(this.child);
+    if (!stopsGracefully) killOnExit(this.child);
     this.ended = new Promise((resolve) => {
       let error: Error | undefined;
       this.child.on("error", (cause) => {

@@ -1,7 +1,6 @@
-import { type ChildProcess, spawn } from "node:child_process";
-import { closeSync, openSync, readFileSync } from "node:fs";
-import { nodeFlags } from "#common/node-flags";
-import { programFile } from "#common/package-files";
+import { readFileSync } from "node:fs";
+import { LaunchedProcess } from "#common/launcher/launched-process";
+import { serverCommand } from "#common/launcher/server-command";
 import type { NodePlan } from "./node-plan.ts";
 
 /** The exit status of a node process. */
@@ -22,40 +21,24 @@ export class NodeProcess {
   readonly plan: NodePlan;
   /** Resolves when the process has exited. */
   readonly ended: Promise<NodeExit>;
-  readonly #child: ChildProcess;
+  readonly #process: LaunchedProcess;
   #exit: NodeExit | undefined;
 
   /** `server` is the path of the server program. */
   constructor(plan: NodePlan, server: string) {
     this.plan = plan;
-    const log = openSync(plan.logPath, "a");
-    try {
-      const args = [
-        ...nodeFlags(process.env),
-        "--require",
-        programFile("cli/follow-parent"),
-        server,
-        ...plan.flags,
-      ];
-      this.#child = spawn(process.execPath, args, {
-        stdio: ["pipe", log, log],
-        // In its own process group: Ctrl-C in the terminal reaches only the parent, which stops the nodes
-        // gracefully.
-        detached: true,
-        env: nodeEnvironment(process.env),
-      });
-    } finally {
-      closeSync(log);
-    }
-    this.ended = new Promise((resolve) => {
-      const end = (code: number | null, signal: NodeJS.Signals | null, message?: string): void => {
-        this.#exit ??= { code, signal, lastLogMessage: message ?? lastLogMessage(plan.logPath) };
-        resolve(this.#exit);
-      };
-      this.#child.once("exit", end);
-      this.#child.once("error", (error) => end(null, null, error.message));
+    const env = nodeEnvironment(process.env);
+    this.#process = new LaunchedProcess(serverCommand(server, plan.flags, env), {
+      env,
+      output: { kind: "file", path: plan.logPath },
+      // Ctrl-C in the terminal then reaches only the parent, which stops the nodes gracefully.
+      detached: true,
+      stopsGracefully: true,
     });
-    this.#child.stdin?.on("error", () => {});
+    this.ended = this.#process.ended.then(({ code, signal, error }) => {
+      this.#exit = { code, signal, lastLogMessage: error?.message ?? lastLogMessage(plan.logPath) };
+      return this.#exit;
+    });
   }
 
   /** The exit status; undefined while the process runs. */
@@ -66,7 +49,7 @@ export class NodeProcess {
   /** Sends SIGTERM, then SIGKILL after {@link STOP_GRACE_MS}. Resolves when the process has exited. */
   async stop(): Promise<void> {
     if (this.#exit !== undefined) return;
-    this.#child.kill("SIGTERM");
+    this.#process.signal("SIGTERM");
     const timer = setTimeout(() => this.kill(), STOP_GRACE_MS);
     await this.ended;
     clearTimeout(timer);
@@ -74,7 +57,7 @@ export class NodeProcess {
 
   /** Kills the process immediately. */
   kill(): void {
-    if (this.#exit === undefined) this.#child.kill("SIGKILL");
+    this.#process.signal("SIGKILL");
   }
 }
 
