@@ -1,6 +1,6 @@
-import { type ChildProcess, execFile, execFileSync, spawn, spawnSync } from "node:child_process";
-import { once } from "node:events";
+import { execFile, execFileSync, spawnSync } from "node:child_process";
 import { promisify } from "node:util";
+import { TestProcess } from "../test-process.ts";
 import { STRANGER, standaloneProgram } from "./standalone-program.ts";
 
 /** Creates a network namespace without any privilege. */
@@ -10,10 +10,10 @@ const UNSHARE = ["--user", "--map-root-user", "--net"];
 export class TwoMachines implements Disposable {
   /** The address of the node's machine. */
   static readonly address = "192.0.2.1";
-  readonly #node: ChildProcess;
-  readonly #stranger: ChildProcess;
+  readonly #node: TestProcess;
+  readonly #stranger: TestProcess;
 
-  private constructor(node: ChildProcess, stranger: ChildProcess) {
+  private constructor(node: TestProcess, stranger: TestProcess) {
     this.#node = node;
     this.#stranger = stranger;
   }
@@ -27,7 +27,7 @@ export class TwoMachines implements Disposable {
   static async create(): Promise<TwoMachines> {
     const node = await hold(["unshare", ...UNSHARE]);
     const stranger = await hold([...enter(node), "unshare", "--net"]);
-    const ip = (machine: ChildProcess, commands: string): void => {
+    const ip = (machine: TestProcess, commands: string): void => {
       const [program = "", ...args] = enter(machine);
       execFileSync(program, [...args, "ip", "-batch", "-"], {
         input: `${commands}\nlink set wire up\nlink set lo up\n`,
@@ -57,20 +57,21 @@ export class TwoMachines implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    this.#node.stdin?.end();
-    this.#stranger.stdin?.end();
+    this.#node.child.stdin?.end();
+    this.#stranger.child.stdin?.end();
   }
 }
 
 /** Starts a process that keeps its namespace alive until its input ends. */
-async function hold([program = "", ...args]: readonly string[]): Promise<ChildProcess> {
-  const holder = spawn(program, [...args, "sh", "-c", "echo; exec cat"], {
-    stdio: ["pipe", "pipe", "inherit"],
+async function hold(command: readonly string[]): Promise<TestProcess> {
+  const holder = new TestProcess([...command, "sh", "-c", "echo; exec cat"], {
+    stdin: "pipe",
+    stderr: "inherit",
   });
-  await once(holder.stdout, "data");
+  await holder.prints(/\n/);
   return holder;
 }
 
-function enter({ pid }: ChildProcess): string[] {
+function enter({ pid }: TestProcess): string[] {
   return ["nsenter", "--target", String(pid), "--user", "--net", "--preserve-credentials"];
 }

@@ -51,11 +51,21 @@ export function banViolations(file: SourceFile): Violation[] {
     ...tokens.filter(({ kind }) => kind === "comment").flatMap(commentProblems),
     ...code.flatMap((token, at) => codeProblems(code, token, at)),
     ...(isPure(file.path) ? code.flatMap((token, at) => purityProblems(code, token, at)) : []),
+    ...(mayNotSpawn(file.path) ? code.flatMap((token, at) => spawnProblems(code, token, at)) : []),
     ...(isApi(file.path) ? code.flatMap((token, at) => apiProblems(code, token, at)) : []),
   ].map((problem) => ({ path: file.path, ...problem }));
 }
 
 type Problem = Omit<Violation, "path">;
+
+function mayNotSpawn(path: string): boolean {
+  return path.startsWith("test/") && path !== "test/test-process.ts" && !path.startsWith("test/packages/");
+}
+
+function spawnProblems(code: readonly Token[], { kind, text, line }: Token, at: number): Problem[] {
+  if (kind !== "word" || text !== "spawn" || code[at + 1]?.text !== "(") return [];
+  return [{ line, message: "uses spawn, whose process may outlive the test: use test/test-process.ts" }];
+}
 
 function isApi(path: string): boolean {
   return path.startsWith("server/src/api/") && !isTestFile(path);

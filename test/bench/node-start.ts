@@ -1,5 +1,4 @@
 import { execFileSync } from "node:child_process";
-import { once } from "node:events";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, dirname, join, resolve } from "node:path";
@@ -9,9 +8,9 @@ import { root } from "../cli/cli-run.ts";
 import { accepts } from "../cluster/local-cluster.ts";
 import { sleep } from "../eventually.ts";
 import { freePorts } from "../free-ports.ts";
+import { TestProcess } from "../test-process.ts";
 import { median } from "./statistics.ts";
 import { installedEtcd } from "./systems/etcd.ts";
-import { spawnFollower } from "./systems/follower.ts";
 import { endedChildrenSeconds, processorSeconds } from "./systems/usage.ts";
 import type { Table } from "./table.ts";
 
@@ -104,17 +103,14 @@ async function etcdStart(title: string, dir: string): Promise<Start> {
 /** Starts a node, measures it once it listens, and kills it after `lingerMs`. */
 async function costOf({ title, command, env, clientPort }: Start, lingerMs: number): Promise<Cost> {
   const startedMs = performance.now();
-  const node = spawnFollower(command, { env, stdio: "ignore" });
-  const exited = once(node, "exit");
+  await using node = new TestProcess(command, { env, stdout: "ignore", stderr: "ignore" });
   while (!(await accepts(clientPort))) {
-    if (node.exitCode !== null) throw new Error(`${title} exited with ${node.exitCode}`);
+    if (!node.isRunning) throw new Error(`${title} exited with ${node.child.exitCode}`);
     await sleep(POLL_MS);
   }
   const elapsedMs = performance.now() - startedMs;
-  const pid = node.pid ?? 0;
+  const { pid } = node;
   const cpuMs = (processorSeconds([pid]) + endedChildrenSeconds(pid)) * 1_000;
   await sleep(lingerMs);
-  node.kill("SIGKILL");
-  await exited;
   return { cpuMs, elapsedMs };
 }

@@ -1,12 +1,11 @@
-import { spawn, spawnSync } from "node:child_process";
-import { once } from "node:events";
+import { spawnSync } from "node:child_process";
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { text } from "node:stream/consumers";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { type CheckRequest, checkFile, type FileCheckOptions, InputError } from "#checker";
+import { TestProcess } from "../test-process.ts";
 
 const JEPSEN = fileURLToPath(new URL("../../dist/checker/main.js", import.meta.url));
 
@@ -251,16 +250,8 @@ describe("the check command", () => {
     const { status, stdout } = shell(`${slow} | "$1" "$2" check --model register /dev/stdin`);
     expect([status, stdout.split("\n")[0]]).toEqual([1, 'illegal: key "a" is not linearizable']);
     // Keep the command's stdin open while it runs.
-    const waiting = spawn(process.execPath, [
-      JEPSEN,
-      "check",
-      "--model",
-      "register",
-      "--time-limit",
-      "1",
-      "-",
-    ]);
-    const [stderr, [code]] = await Promise.all([text(waiting.stderr), once(waiting, "close")]);
+    const args = [JEPSEN, "check", "--model", "register", "--time-limit", "1", "-"];
+    const { code, stderr } = await new TestProcess([process.execPath, ...args], { stdin: "pipe" }).end();
     expect([code, stderr]).toEqual([
       3,
       "stdin: --time-limit: the time ran out before the end of the input\n",

@@ -1,5 +1,4 @@
-import { type ChildProcess, execFileSync, spawn, spawnSync } from "node:child_process";
-import { once } from "node:events";
+import { execFileSync, spawnSync } from "node:child_process";
 import { chownSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -8,6 +7,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { check, type Isolation, Recorder } from "#checker";
 import { postgresPrograms } from "../gate/postgres-programs.ts";
 import { Random } from "../simulator/world/random.ts";
+import { TestProcess } from "../test-process.ts";
 import { PsqlSession, SqlError } from "./psql-session.ts";
 
 type Step = readonly [f: "r" | "append", key: number, value: unknown];
@@ -87,7 +87,7 @@ describe.runIf(programs !== undefined)("the isolation levels of PostgreSQL", () 
   // PostgreSQL refuses to run as root.
   const nobody = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : {};
   let dir: string;
-  let server: ChildProcess;
+  let server: TestProcess;
   let sessions: PsqlSession[] = [];
 
   beforeAll(async () => {
@@ -96,11 +96,15 @@ describe.runIf(programs !== undefined)("the isolation levels of PostgreSQL", () 
     const [data, options] = [join(dir, "data"), { ...nobody, cwd: dir }];
     execFileSync(program("initdb"), ["-D", data, "-U", "test", "-A", "trust", "--no-sync"], options);
     const flags = ["-D", data, "-k", dir, "-c", "listen_addresses=", "-c", "deadlock_timeout=10ms"];
-    server = spawn(program("postgres"), flags, { ...options, stdio: "ignore" });
+    server = new TestProcess([program("postgres"), ...flags], {
+      ...options,
+      stdout: "ignore",
+      stderr: "ignore",
+    });
     const connection = ["-h", dir, "-U", "test", "-d", "postgres"];
     const create = [...connection, "-Xc", "CREATE TABLE lists (key int PRIMARY KEY, list int[])"];
     while (spawnSync(program("psql"), create).status !== 0) {
-      if (server.exitCode !== null) throw new Error(`PostgreSQL exited with ${server.exitCode}`);
+      if (!server.isRunning) throw new Error(`PostgreSQL exited with ${server.child.exitCode}`);
       await setTimeout(100);
     }
     sessions = Array.from({ length: CLIENTS }, () => new PsqlSession(program("psql"), connection));
@@ -108,8 +112,7 @@ describe.runIf(programs !== undefined)("the isolation levels of PostgreSQL", () 
 
   afterAll(async () => {
     await Promise.all(sessions.map((session) => session.close()));
-    server.kill("SIGINT");
-    if (server.exitCode === null) await once(server, "exit");
+    await server.end("SIGINT");
     rmSync(dir, { recursive: true, force: true });
   });
 

@@ -1,6 +1,4 @@
-import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
-import { once } from "node:events";
-import { createInterface } from "node:readline";
+import { TestProcess } from "../test-process.ts";
 
 /** An error that PostgreSQL returned for a statement. Its message is the SQLSTATE. */
 export class SqlError extends Error {}
@@ -9,20 +7,21 @@ const END = "end of statement: ";
 
 /** One connection to PostgreSQL, through psql. */
 export class PsqlSession {
-  readonly #psql: ChildProcessWithoutNullStreams;
+  readonly #psql: TestProcess;
   readonly #lines: AsyncIterator<string>;
-  readonly #closed: Promise<unknown>;
 
   constructor(program: string, connection: readonly string[]) {
-    this.#psql = spawn(program, [...connection, "-qtAX"]);
-    this.#psql.stderr.resume();
-    this.#lines = createInterface({ input: this.#psql.stdout })[Symbol.asyncIterator]();
-    this.#closed = once(this.#psql, "close");
+    this.#psql = new TestProcess([program, ...connection, "-qtAX"], {
+      stdin: "pipe",
+      stdout: "pipe",
+      stderr: "ignore",
+    });
+    this.#lines = this.#psql.lines()[Symbol.asyncIterator]();
   }
 
   /** Executes a statement, and returns its rows. Rejects with {@link SqlError} if it fails. */
   async query(statement: string): Promise<string[]> {
-    this.#psql.stdin.write(`${statement};\n\\echo ${END}:SQLSTATE\n`);
+    this.#psql.child.stdin?.write(`${statement};\n\\echo ${END}:SQLSTATE\n`);
     const rows: string[] = [];
     for (let line = await this.#lines.next(); !line.done; line = await this.#lines.next()) {
       if (line.value === `${END}00000`) return rows;
@@ -33,7 +32,7 @@ export class PsqlSession {
   }
 
   async close(): Promise<void> {
-    this.#psql.stdin.end();
-    await this.#closed;
+    this.#psql.child.stdin?.end();
+    await this.#psql.ended;
   }
 }

@@ -1,13 +1,12 @@
-import { type ChildProcessByStdio, spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
-import type { Readable } from "node:stream";
-import { buffer, text } from "node:stream/consumers";
+import { buffer } from "node:stream/consumers";
 import { gunzipSync } from "node:zlib";
 import { expect, it } from "vitest";
 import { op, type Quorate, SpaceExceeded } from "#sdk";
 import { LocalCluster } from "../cluster/local-cluster.ts";
 import { eventually, sleep } from "../eventually.ts";
+import { TestProcess } from "../test-process.ts";
 import { CLI } from "./cli-run.ts";
 
 /** Enough keys for several pages, and enough data to fill an unread pipe. */
@@ -24,26 +23,25 @@ async function fill(client: Quorate): Promise<string[]> {
 
 /** A backup that blocks after its first pages, until its stdout is read. */
 class BlockedBackup implements Disposable {
-  readonly #child: ChildProcessByStdio<null, Readable, Readable>;
-  readonly #end: Promise<unknown>;
+  readonly #process: TestProcess;
 
   constructor(endpoint = "") {
     const args = [CLI, "backup", "create", "-", "--endpoints", endpoint];
-    this.#child = spawn(process.execPath, args, { stdio: ["ignore", "pipe", "pipe"] });
-    this.#end = Promise.all([once(this.#child, "exit"), text(this.#child.stderr)]);
+    this.#process = new TestProcess([process.execPath, ...args], { stdout: "pipe" });
   }
 
   async begun(): Promise<void> {
-    await once(this.#child.stdout, "readable");
+    await once(this.#process.child.stdout, "readable");
   }
 
   /** Reads the rest of the output, so that the backup finishes. */
   async finish(): Promise<{ readonly saved: Buffer; readonly end: unknown }> {
-    return { saved: await buffer(this.#child.stdout), end: await this.#end };
+    const saved = await buffer(this.#process.child.stdout);
+    return { saved, end: await this.#process.end() };
   }
 
   [Symbol.dispose](): void {
-    this.#child.kill("SIGKILL");
+    this.#process.signal("SIGKILL");
   }
 }
 
@@ -82,7 +80,7 @@ async function disturb(further: number): Promise<void> {
   await cluster.waitForAgreement();
 
   const { saved, end } = await backup.finish();
-  expect(end).toEqual([[0, null], expect.any(String)]);
+  expect(end).toMatchObject({ code: 0 });
   const [head = "", ...lines] = gunzipSync(saved).toString().trimEnd().split("\n");
   expect(JSON.parse(head)).toMatchObject({ revision });
   const keys = new Map(lines.map((line) => JSON.parse(line)).map(({ key, value }) => [key, value]));
@@ -116,5 +114,5 @@ it("a backup fails with advice when its revision is compacted to free space", as
     return (await compacted(cluster, 0)) > revision;
   }, "history to be compacted for want of room");
   const told = new RegExp(`revision ${revision} was compacted before the backup finished.*--space-bytes-max`);
-  expect((await backup.finish()).end).toEqual([[1, null], expect.stringMatching(told)]);
+  expect((await backup.finish()).end).toMatchObject({ code: 1, stderr: expect.stringMatching(told) });
 });

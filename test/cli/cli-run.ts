@@ -1,13 +1,12 @@
-import { type ChildProcessByStdio, spawn } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Readable, Writable } from "node:stream";
+import type { Readable } from "node:stream";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import type * as Authority from "../../cli/src/commands/cert/authority.ts";
 import type { runCli } from "../../cli/src/program.ts";
 import type { memoryTerminal } from "../../cli/test-support/memory-terminal.ts";
 import { commandTimeoutsFor } from "../cluster/long-timeouts.ts";
-import { eventually } from "../eventually.ts";
+import { type ProcessResult, TestProcess } from "../test-process.ts";
 
 /** The repository root. */
 export const root = fileURLToPath(new URL("../../", import.meta.url));
@@ -22,11 +21,7 @@ export function installCommand(folder: string): void {
 }
 
 /** The result of a finished command. */
-export interface CliEnd {
-  readonly code: number | null;
-  readonly stdout: string;
-  readonly stderr: string;
-}
+export type CliEnd = ProcessResult;
 
 /** Options for running a command. */
 export interface CliOptions {
@@ -51,44 +46,16 @@ function environmentOf({ endpoints, env }: CliOptions): NodeJS.ProcessEnv {
 }
 
 /** A running `quorate` child process, which is killed on disposal. */
-export class CliProcess implements AsyncDisposable {
-  readonly #child: ChildProcessByStdio<Writable, Readable, Readable>;
-  readonly #closed: Promise<void>;
+export class CliProcess extends TestProcess {
   readonly #chunks: Buffer[] = [];
-  #stdout = "";
-  #stderr = "";
 
   /** `stdin` replaces `options.input`, for input that depends on the command's progress. */
   constructor(args: readonly string[], options: CliOptions = {}, stdin?: Readable) {
-    this.#child = spawn(process.execPath, [CLI, ...args], {
-      stdio: ["pipe", "pipe", "pipe"],
-      env: environmentOf(options),
-      detached: options.detached ?? false,
-    });
-    // A command that ignores stdin may exit before the input is written.
-    this.#child.stdin.on("error", () => undefined);
-    if (stdin === undefined) this.#child.stdin.end(options.input ?? "");
-    else stdin.pipe(this.#child.stdin);
-    this.#child.stdout.on("data", (chunk: Buffer) => {
-      this.#chunks.push(chunk);
-      this.#stdout += chunk.toString("utf8");
-    });
-    this.#child.stderr.on("data", (chunk: Buffer) => {
-      this.#stderr += chunk.toString("utf8");
-    });
-    this.#closed = new Promise((resolve) => this.#child.once("close", () => resolve()));
-  }
-
-  get pid(): number {
-    return this.#child.pid ?? 0;
-  }
-
-  get stdout(): string {
-    return this.#stdout;
-  }
-
-  get stderr(): string {
-    return this.#stderr;
+    const { detached = false, input = "" } = options;
+    super([process.execPath, CLI, ...args], { stdin: "pipe", env: environmentOf(options), detached });
+    if (stdin === undefined) this.child.stdin?.end(input);
+    else if (this.child.stdin !== null) stdin.pipe(this.child.stdin);
+    this.child.stdout?.on("data", (chunk: Buffer) => this.#chunks.push(chunk));
   }
 
   /** Stdout as bytes, for binary output. */
@@ -96,32 +63,9 @@ export class CliProcess implements AsyncDisposable {
     return Buffer.concat(this.#chunks);
   }
 
-  /** Waits until stdout matches. */
-  async prints(pattern: RegExp): Promise<void> {
-    await this.#waitFor(() => pattern.test(this.#stdout), `stdout to have ${pattern}`);
-  }
-
-  /** Waits until stderr matches. */
-  async complains(pattern: RegExp): Promise<void> {
-    await this.#waitFor(() => pattern.test(this.#stderr), `stderr to have ${pattern}`);
-  }
-
-  async #waitFor(holds: () => boolean, what: string): Promise<void> {
-    await eventually(holds, () => `${what}; stdout: ${this.#stdout}; stderr: ${this.#stderr}`);
-  }
-
-  signal(signal: NodeJS.Signals): void {
-    this.#child.kill(signal);
-  }
-
-  async end(): Promise<CliEnd> {
-    await this.#closed;
-    return { code: this.#child.exitCode, stdout: this.#stdout, stderr: this.#stderr };
-  }
-
-  async [Symbol.asyncDispose](): Promise<void> {
-    if (this.#child.exitCode === null && this.#child.signalCode === null) this.#child.kill("SIGKILL");
-    await this.#closed;
+  /** Also waits for the command's job, which shares its pipes. */
+  override async [Symbol.asyncDispose](): Promise<void> {
+    await this.end("SIGKILL");
   }
 }
 

@@ -3,11 +3,11 @@ import { once } from "node:events";
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { createServer, type Server } from "node:net";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { delimiter, join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { eventually } from "../eventually.ts";
 import { areOwnPorts, unusedPort } from "../free-ports.ts";
-import { CliProcess, cli } from "./cli-run.ts";
+import { CliProcess, cli, installCommand } from "./cli-run.ts";
 
 let dir: string;
 let port: number;
@@ -22,7 +22,10 @@ afterEach(() => {
 });
 
 function dev(): CliProcess {
-  return new CliProcess(["dev", "--port", String(port), "--data-dir", dir]);
+  // `dev` prints its commands as `quorate` only if that is on the PATH.
+  installCommand(dir);
+  const env = { PATH: [dir, process.env.PATH].join(delimiter) };
+  return new CliProcess(["dev", "--port", String(port), "--data-dir", dir], { env });
 }
 
 /** Returns the ports that `dev --port base` uses. */

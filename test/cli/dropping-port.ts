@@ -1,7 +1,6 @@
-import { spawn } from "node:child_process";
-import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 import { sleep } from "../eventually.ts";
+import { TestProcess } from "../test-process.ts";
 
 /** Enough connections to fill the accept backlog. */
 const CONNECTIONS = 8;
@@ -14,11 +13,8 @@ export async function droppingPort(): Promise<{ readonly port: number } & AsyncD
       require("node:fs").writeSync(1, String(server.address().port));
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
     });`;
-  const child = spawn(process.execPath, ["-e", program], { stdio: ["ignore", "pipe", "inherit"] });
-  const [line] = (await once(child.stdout, "data")) as [Buffer];
-  const port = Number(line);
-  const killAtExit = (): unknown => child.kill("SIGKILL");
-  process.on("exit", killAtExit);
+  const listener = new TestProcess([process.execPath, "-e", program]);
+  const port = Number(await listener.prints(/\d+/));
   const sockets: Socket[] = [];
   // The kernel completes the first few connections, until the accept queue is full.
   while (sockets.length < CONNECTIONS || sockets.at(-1)?.connecting === false) {
@@ -29,9 +25,7 @@ export async function droppingPort(): Promise<{ readonly port: number } & AsyncD
     port,
     async [Symbol.asyncDispose]() {
       for (const socket of sockets) socket.destroy();
-      child.kill("SIGKILL");
-      process.off("exit", killAtExit);
-      await once(child, "close");
+      await listener.kill();
     },
   };
 }

@@ -1,5 +1,3 @@
-import { spawn } from "node:child_process";
-import { once } from "node:events";
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -8,6 +6,7 @@ import type { Quorate } from "#sdk";
 import { LocalCluster } from "../cluster/local-cluster.ts";
 import { isInstalled } from "../etcd/ecosystem/programs.ts";
 import { eventually, sleep } from "../eventually.ts";
+import { TestProcess } from "../test-process.ts";
 import { CLI, isAlive } from "./cli-run.ts";
 import { AS_NOBODY, canDropKill, WITHOUT_KILL } from "./other-user.ts";
 
@@ -35,18 +34,13 @@ afterAll(async () => {
 /** Starts a line of the shell in a session of its own, with or without a terminal. */
 function start(line: string, { onTerminal = false, variables = {} } = {}) {
   const env = { ...process.env, SHELL: "/bin/sh", QUORATE_ENDPOINTS: cluster.endpoints.join(), ...variables };
-  const [program, ...args] = onTerminal ? ["script", "-qec", line, "/dev/null"] : ["sh", "-c", line];
-  const child = spawn(program, args, { cwd: folder, env, detached: true });
-  onTestFinished(() => void child.kill("SIGKILL"));
-  let output = "";
-  for (const stream of [child.stdout, child.stderr]) stream.on("data", (chunk) => (output += chunk));
+  const command = onTerminal ? ["script", "-qec", line, "/dev/null"] : ["sh", "-c", line];
+  const shell = new TestProcess(command, { cwd: folder, env, detached: true, stdin: "pipe" });
+  onTestFinished(() => shell.kill());
   return {
-    type: (text: string) => child.stdin.write(text),
-    async prints(pattern: RegExp) {
-      await eventually(() => pattern.test(output), `the output ${pattern}`);
-      return pattern.exec(output);
-    },
-    ended: once(child, "close").then(([code]) => ({ code, output: output.replaceAll("\r", "") })),
+    type: (text: string) => shell.child.stdin.write(text),
+    prints: (pattern: RegExp) => eventually(() => pattern.exec(shell.output), `the output ${pattern}`),
+    ended: shell.ended.then(({ code }) => ({ code, output: shell.output.replaceAll("\r", "") })),
   };
 }
 

@@ -1,4 +1,3 @@
-import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { closeSync, existsSync, openSync } from "node:fs";
 import { type AddressInfo, createServer, type Socket } from "node:net";
@@ -7,6 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { LocalCluster } from "../cluster/local-cluster.ts";
 import { eventually } from "../eventually.ts";
+import { TestProcess } from "../test-process.ts";
 import { CLI, CliProcess, cli } from "./cli-run.ts";
 
 let cluster: LocalCluster;
@@ -27,16 +27,12 @@ async function into(
   stdout: number | "closed",
   args: readonly string[],
 ): Promise<{ code: number | null; stderr: string }> {
-  const child = spawn(process.execPath, [CLI, ...args], {
-    stdio: ["ignore", stdout === "closed" ? "pipe" : stdout, "pipe"],
+  const running = new TestProcess([process.execPath, CLI, ...args], {
+    stdout: stdout === "closed" ? "pipe" : stdout,
     env: { ...process.env, QUORATE_ENDPOINTS: cluster.endpoints.join(",") },
   });
-  child.stdout?.destroy();
-  let stderr = "";
-  child.stderr?.on("data", (chunk: Buffer) => {
-    stderr += chunk.toString("utf8");
-  });
-  const code = await new Promise<number | null>((resolve) => child.once("close", resolve));
+  running.child.stdout?.destroy();
+  const { code, stderr } = await running.end();
   return { code, stderr };
 }
 
@@ -226,13 +222,13 @@ describe("a reader that pauses", () => {
 
   /** Starts a command, and reads nothing for longer than a finished command lingers. */
   async function paused(...args: string[]) {
-    const child = spawn(process.execPath, [CLI, ...args, "--endpoints", cluster.endpoints.join(",")]);
-    onTestFinished(() => void child.kill("SIGKILL"));
-    const seen = { child, exited: once(child, "exit"), stderr: "" };
-    child.stderr.on("data", (chunk) => (seen.stderr += chunk));
-    await once(child.stdout, "readable");
+    const command = [process.execPath, CLI, ...args, "--endpoints", cluster.endpoints.join(",")];
+    const running = new TestProcess(command, { stdin: "pipe", stdout: "pipe" });
+    onTestFinished(() => running.kill());
+    const exited = once(running.child, "exit");
+    await once(running.child.stdout, "readable");
     await sleep(1_000);
-    return seen;
+    return Object.assign(running, { exited });
   }
 
   it("holds the command back", async () => {

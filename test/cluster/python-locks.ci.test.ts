@@ -5,6 +5,7 @@ import { promisify } from "node:util";
 import { expect, it } from "vitest";
 import { root } from "../cli/cli-run.ts";
 import { eventually, sleep } from "../eventually.ts";
+import { TestProcess } from "../test-process.ts";
 import { LocalCluster } from "./local-cluster.ts";
 import { pythonWithGrpc } from "./python-grpc.ts";
 
@@ -30,18 +31,19 @@ it.skipIf(python === undefined)(
     const leader = cluster.endpoints[await cluster.waitForLeader()];
     const endpoints = new Set([leader, ...cluster.endpoints]);
     const env = { PYTHONPATH: [cluster.dir, examples].join(delimiter), PYTHONDONTWRITEBYTECODE: "1" };
-    const client = run(python, [join(import.meta.dirname, "python-locks.py"), ...endpoints], {
-      env: { PATH: process.env.PATH, ...env },
-    });
-    using _ = { [Symbol.dispose]: () => client.child.kill() };
-    let printed = "";
-    client.child.stdout.on("data", (text) => (printed += text));
-    const byPython = (name) => printed.split("\n").filter((line) => line === name).length;
-    const until = (isDone, what) => Promise.race([client, eventually(isDone, what)]);
+    await using client = new TestProcess(
+      [python, join(import.meta.dirname, "python-locks.py"), ...endpoints],
+      {
+        env: { PATH: process.env.PATH, ...env },
+      },
+    );
+    const succeeded = client.end().then(({ code, stderr }) => expect(code, stderr).toBe(0));
+    const byPython = (name) => client.stdout.split("\n").filter((line) => line === name).length;
+    const until = (isDone, what) => Promise.race([succeeded, eventually(isDone, what)]);
     await until(async () => (await quorate.list("/locks/mutex")).nodes.length === 2, "a waiter");
     const killed = await cluster.killLeader();
     await cluster.waitForLeader(killed);
-    expect(printed).toBe("");
+    expect(client.stdout).toBe("");
     await first.release();
     cluster.launch(killed);
 
@@ -77,7 +79,7 @@ it.skipIf(python === undefined)(
       await cluster.killLeader();
       await moreRounds();
       await quorate.put("/stop", "1");
-      await client;
+      await succeeded;
     } finally {
       isCounting = false;
     }

@@ -1,9 +1,7 @@
-import { spawn } from "node:child_process";
-import { once } from "node:events";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { connect } from "#sdk";
 import { startCluster } from "#testing";
-import { eventually } from "../eventually.ts";
+import { TestProcess } from "../test-process.ts";
 
 async function setUp() {
   const cluster = await startCluster();
@@ -19,14 +17,12 @@ async function setUp() {
       const quorate = await (${load}).connect(${JSON.stringify(cluster.endpoints)}, options);
       ${body}
     })()`;
-    const child = spawn(process.execPath, ["-e", program], { cwd: import.meta.dirname });
-    onTestFinished(() => void child.kill("SIGKILL"));
-    const output = { text: "" };
-    child.stdout.on("data", (data) => {
-      output.text += data;
+    const application = new TestProcess([process.execPath, "-e", program], {
+      cwd: import.meta.dirname,
+      stdin: "pipe",
     });
-    const printed = (text) => eventually(() => output.text.includes(text), text);
-    return { child, output, printed, exited: once(child, "close") };
+    onTestFinished(() => application.kill());
+    return application;
   };
   return { client, run };
 }
@@ -38,9 +34,7 @@ describe("a function under a lock", () => {
       await quorate.delete(lock.path);
       await quorate.put("/data", "late").catch(({ code }) => console.log(code));
     }).catch(() => quorate.close());`;
-    const { output, exited } = run(body, { load });
-    await exited;
-    expect(output.text).toBe("FENCED\n");
+    expect((await run(body, { load }).end()).stdout).toBe("FENCED\n");
   });
 
   it.each([
@@ -48,7 +42,7 @@ describe("a function under a lock", () => {
     ["inside", "", "listen();"],
   ])("keeps its lock if a SIGTERM handler from %s it closes the client", async (_, before, inside) => {
     const { client, run } = await setUp();
-    const { child, printed, exited } = run(`
+    const application = run(`
       const listen = () => process.once("SIGTERM", () => quorate.close());
       ${before}
       await quorate.withLock("/l", async (signal) => {
@@ -57,14 +51,14 @@ describe("a function under a lock", () => {
         console.log("entered");
         await new Promise((resolve) => process.stdin.on("end", resolve).resume());
       }).catch(() => undefined);`);
-    await printed("entered");
-    child.kill("SIGTERM");
-    await printed("aborted");
+    await application.prints(/entered/);
+    application.signal("SIGTERM");
+    await application.prints(/aborted/);
     await expect(client.lock("/l", { timeoutMs: 1_000 })).rejects.toMatchObject({
       code: "DEADLINE_EXCEEDED",
     });
-    child.stdin.end();
-    expect(await exited).toEqual([0, null]);
+    application.child.stdin.end();
+    expect(await application.ended).toEqual({ code: 0, signal: null });
     expect(await client.tryLock("/l")).toBeDefined();
   });
 
@@ -72,7 +66,7 @@ describe("a function under a lock", () => {
     const { client, run } = await setUp();
     const body = `await new Promise((entered) => quorate.withLock("/l", () => new Promise(() => entered())));
       await quorate.close();`;
-    expect(await run(body, { sessionTtlMs: 3_000 }).exited).toEqual([0, null]);
+    expect(await run(body, { sessionTtlMs: 3_000 }).ended).toEqual({ code: 0, signal: null });
     await client.lock("/l", { timeoutMs: 60_000 });
   });
 });

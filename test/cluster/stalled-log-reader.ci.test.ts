@@ -1,7 +1,6 @@
-import { spawn } from "node:child_process";
-import { once } from "node:events";
-import { expect, it, onTestFinished } from "vitest";
+import { expect, it } from "vitest";
 import { eventually } from "../eventually.ts";
+import { TestProcess } from "../test-process.ts";
 import { LocalCluster } from "./local-cluster.ts";
 import { SERVER } from "./server-run.ts";
 
@@ -13,18 +12,17 @@ const FLOOD = `data:text/javascript,process.stdin.on("data", () => {
 it("a node serves while nobody reads its log, reports the dropped lines, and writes the last ones", async () => {
   await using cluster = await LocalCluster.start({ nodes: 1 });
   await cluster.kill(0);
-  const server = spawn(process.execPath, ["--import", FLOOD, SERVER, ...cluster.flags(0)]);
-  onTestFinished(() => void server.kill("SIGKILL"));
-  const exited = once(server, "exit");
+  const command = [process.execPath, "--import", FLOOD, SERVER, ...cluster.flags(0)];
+  await using server = new TestProcess(command, { stdin: "pipe", stderr: "pipe" });
   await using client = await cluster.connect({ session: false });
   await client.put("/started", "1");
-  server.stdin.write("now");
+  server.child.stdin.write("now");
   await eventually(async () => (await client.report()).logLinesDropped, "dropped lines");
   await client.put("/served", "1");
-  server.kill("SIGTERM");
-  const lines = (await server.stderr.toArray()).join("").trim().split("\n");
+  server.signal("SIGTERM");
+  const lines = (await server.child.stderr.toArray()).join("").trim().split("\n");
   const messages = lines.map((line) => JSON.parse(line).msg);
   expect(messages).toContain("stopping");
   expect(messages).toContainEqual(expect.stringContaining("log lines were dropped"));
-  expect(await exited).toEqual([0, null]);
+  expect(await server.ended).toEqual({ code: 0, signal: null });
 });

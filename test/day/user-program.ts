@@ -1,6 +1,5 @@
-import { type ChildProcess, fork } from "node:child_process";
-import { once } from "node:events";
 import { fileURLToPath } from "node:url";
+import { TestProcess } from "../test-process.ts";
 
 /** Maximum number of characters kept of a program's stderr. */
 const STDERR_MAX = 10_000;
@@ -16,29 +15,32 @@ export interface ProgramEnd {
 export class UserProgram<Report extends object> {
   readonly name: string;
   readonly ended: Promise<ProgramEnd>;
-  readonly #process: ChildProcess;
+  readonly #process: TestProcess;
 
   /** `told` is called with each report from the program. */
   constructor(file: string, name: string, args: readonly string[], told: (report: Report) => void) {
     this.name = name;
-    this.#process = fork(fileURLToPath(new URL(file, import.meta.url)), args, {
-      stdio: ["ignore", "ignore", "pipe", "ipc"],
-    });
-    this.#process.on("message", (report: Report) => told(report));
+    const command = [
+      process.execPath,
+      ...process.execArgv,
+      fileURLToPath(new URL(file, import.meta.url)),
+      ...args,
+    ];
+    this.#process = new TestProcess(command, { stdout: "ignore", stderr: "pipe", ipc: true });
+    this.#process.child.on("message", (report: Report) => told(report));
     let said = "";
-    this.#process.stderr?.on("data", (data) => {
+    this.#process.child.stderr?.on("data", (data) => {
       said = `${said}${data}`.slice(-STDERR_MAX);
     });
-    this.ended = once(this.#process, "close").then(([code, signal]) => ({ code: code ?? signal, said }));
+    this.ended = this.#process.ended.then(({ code, signal }) => ({ code: code ?? signal, said }));
   }
 
   /** The program's PID, or undefined once it has exited. */
   get pid(): number | undefined {
-    const { exitCode, signalCode, pid } = this.#process;
-    return exitCode === null && signalCode === null ? pid : undefined;
+    return this.#process.isRunning ? this.#process.pid : undefined;
   }
 
   signal(signal: NodeJS.Signals): void {
-    this.#process.kill(signal);
+    this.#process.signal(signal);
   }
 }

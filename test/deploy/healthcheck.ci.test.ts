@@ -1,4 +1,3 @@
-import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
@@ -8,6 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { cli } from "../cli/cli-run.ts";
+import { TestProcess } from "../test-process.ts";
 import { deployed } from "./program.ts";
 
 /**
@@ -18,15 +18,19 @@ async function healthcheck(
   commandLine: readonly string[],
   httpListen: string,
   timeout?: number,
-): Promise<number> {
+): Promise<number | null> {
   const folder = mkdtempSync(join(tmpdir(), "quorate-health-"));
   try {
     const file = join(folder, "cmdline");
     writeFileSync(file, commandLine.map((word) => `${word}\0`).join(""));
     const env = { ...process.env, QUORATE_HTTP_LISTEN: httpListen };
-    const child = spawn(deployed("container/healthcheck"), [file], { env, timeout, stdio: "ignore" });
-    const [code] = (await once(child, "exit")) as [number];
-    return code;
+    const check = new TestProcess([deployed("container/healthcheck"), file], {
+      env,
+      timeout,
+      stdout: "ignore",
+      stderr: "ignore",
+    });
+    return (await check.ended).code;
   } finally {
     rmSync(folder, { recursive: true });
   }

@@ -22,7 +22,7 @@ writeFileSync(
   probe,
   `setInterval(() => {}, 1000);
   process.on("exit", (code) => {
-    const flags = process.execArgv.filter((flag) => /^--(?!import)/.test(flag));
+    const flags = process.execArgv.filter((flag) => /^--(?!require)/.test(flag));
     console.log(JSON.stringify({ flags, code, pid: process.pid, args: process.argv.slice(2) }));
   });`,
 );

@@ -1,10 +1,9 @@
-import { type ChildProcess, spawn } from "node:child_process";
-import { once } from "node:events";
 import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { eventually } from "../eventually.ts";
 import { unusedPort } from "../free-ports.ts";
+import { TestProcess } from "../test-process.ts";
 
 /** A private MinIO server on the loopback interface, with one bucket. It contacts no other host. */
 export class ObjectStore implements AsyncDisposable {
@@ -13,15 +12,14 @@ export class ObjectStore implements AsyncDisposable {
   readonly keyId = "test-key";
   readonly secret = "test-secret";
   readonly #dir = mkdtempSync(join(tmpdir(), "quorate-minio-"));
-  readonly #child: ChildProcess;
-  #log = "";
+  readonly #process: TestProcess;
 
   private constructor(port: number) {
     this.url = `http://127.0.0.1:${port}`;
     const data = join(this.#dir, "data");
     mkdirSync(join(data, this.bucket), { recursive: true });
-    this.#child = spawn("minio", ["server", "--address", `127.0.0.1:${port}`, data], {
-      stdio: ["ignore", "ignore", "pipe"],
+    this.#process = new TestProcess(["minio", "server", "--address", `127.0.0.1:${port}`, data], {
+      stdout: "ignore",
       env: {
         PATH: process.env.PATH,
         HOME: this.#dir,
@@ -32,15 +30,7 @@ export class ObjectStore implements AsyncDisposable {
         MINIO_CALLHOME_ENABLE: "off",
       },
     });
-    this.#child.stderr?.on("data", (chunk) => {
-      this.#log += chunk;
-    });
-    process.on("exit", this.#kill);
   }
-
-  readonly #kill = (): void => {
-    this.#child.kill("SIGKILL");
-  };
 
   /** @throws Error with the server's log if it fails to start. */
   static async start(): Promise<ObjectStore> {
@@ -49,7 +39,7 @@ export class ObjectStore implements AsyncDisposable {
     try {
       await eventually(
         async () => (await fetch(`${store.url}/minio/health/cluster`).catch(() => undefined))?.ok === true,
-        () => `MinIO; its log: ${store.#log}`,
+        () => `MinIO; its log: ${store.#process.stderr}`,
       );
     } catch (error) {
       await store[Symbol.asyncDispose]();
@@ -59,12 +49,7 @@ export class ObjectStore implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    process.off("exit", this.#kill);
-    if (this.#child.exitCode === null && this.#child.signalCode === null) {
-      const gone = once(this.#child, "exit");
-      this.#kill();
-      await gone;
-    }
+    await this.#process.kill();
     rmSync(this.#dir, { recursive: true, force: true });
   }
 }

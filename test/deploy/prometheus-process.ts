@@ -1,10 +1,9 @@
-import { type ChildProcess, spawn } from "node:child_process";
-import { once } from "node:events";
-import { createWriteStream, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { eventually } from "../eventually.ts";
 import { unusedPort } from "../free-ports.ts";
+import { TestProcess } from "../test-process.ts";
 
 /** A series, as returned by a query. */
 export interface Series {
@@ -16,27 +15,21 @@ export interface Series {
 export class PrometheusProcess implements AsyncDisposable {
   readonly #dir: string;
   readonly #url: string;
-  readonly #child: ChildProcess;
+  readonly #process: TestProcess;
 
   private constructor(dir: string, port: number) {
     this.#dir = dir;
     this.#url = `http://127.0.0.1:${port}`;
-    this.#child = spawn(
-      "prometheus",
+    this.#process = new TestProcess(
       [
+        "prometheus",
         `--config.file=${join(dir, "prometheus.yml")}`,
         `--storage.tsdb.path=${join(dir, "data")}`,
         `--web.listen-address=127.0.0.1:${port}`,
       ],
-      { stdio: ["ignore", "ignore", "pipe"] },
+      { logFile: join(dir, "log") },
     );
-    this.#child.stderr?.pipe(createWriteStream(join(dir, "log")));
-    process.on("exit", this.#kill);
   }
-
-  readonly #kill = (): void => {
-    this.#child.kill("SIGKILL");
-  };
 
   /**
    * `job` has the other settings of the scrape job.
@@ -62,7 +55,7 @@ export class PrometheusProcess implements AsyncDisposable {
         "Prometheus",
       );
     } catch (cause) {
-      const log = readFileSync(join(dir, "log"), "utf8").slice(-2_000);
+      const log = prometheus.#process.output.slice(-2_000);
       await prometheus[Symbol.asyncDispose]();
       throw new Error(`Prometheus does not start; the end of its log:\n${log}`, { cause });
     }
@@ -78,12 +71,7 @@ export class PrometheusProcess implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    process.off("exit", this.#kill);
-    if (this.#child.exitCode === null && this.#child.signalCode === null) {
-      const gone = once(this.#child, "exit");
-      this.#kill();
-      await gone;
-    }
+    await this.#process.kill();
     rmSync(this.#dir, { recursive: true, force: true });
   }
 }

@@ -1,10 +1,10 @@
-import { type ChildProcess, execFile, spawn, spawnSync } from "node:child_process";
+import { execFile, spawnSync } from "node:child_process";
 import { randomInt } from "node:crypto";
-import { once } from "node:events";
 import { chmodSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { CLI, type CliEnd, installCommand, root } from "../cli/cli-run.ts";
+import { TestProcess } from "../test-process.ts";
 
 /** Stands in for scp: `10.0.0.N:PATH` is PATH in the folder of the machine nN. */
 const scp = `#!/bin/bash
@@ -27,7 +27,7 @@ export class ProductionSite implements AsyncDisposable {
   readonly #network = `127.${randomInt(1, 255)}.${randomInt(255)}`;
   readonly #peerPort: number;
   readonly #user = unprivileged();
-  readonly #servers = new Map<string, ChildProcess>();
+  readonly #servers = new Map<string, TestProcess>();
   readonly #exports: string[] = [];
   /** What all nodes have logged. */
   log = "";
@@ -57,11 +57,12 @@ export class ProductionSite implements AsyncDisposable {
     const env = { PATH: [join(this.dir, "bin"), process.env.PATH].join(delimiter), QUORATE_TIMEOUT: "60s" };
     const options = { cwd: join(this.dir, machine), env, ...this.#user };
     if (line.startsWith("quorate server")) {
-      const server = spawn("bash", ["-c", `exec ${line}`], {
+      const server = new TestProcess(["bash", "-c", `exec ${line}`], {
         ...options,
-        stdio: ["ignore", "ignore", "pipe"],
+        stdout: "ignore",
+        stderr: "pipe",
       });
-      server.stderr.on("data", (chunk) => {
+      server.child.stderr?.on("data", (chunk) => {
         this.log += chunk;
       });
       this.#servers.set(machine, server);
@@ -77,9 +78,7 @@ export class ProductionSite implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    for (const server of this.#servers.values()) {
-      if (server.kill("SIGKILL")) await once(server, "exit");
-    }
+    for (const server of this.#servers.values()) await server.kill();
     rmSync(this.dir, { recursive: true, force: true });
   }
 }

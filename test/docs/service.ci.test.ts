@@ -1,5 +1,3 @@
-import { spawn } from "node:child_process";
-import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it, onTestFinished } from "vitest";
@@ -7,6 +5,7 @@ import { connect, type Quorate } from "#sdk";
 import { startCluster, type TestCluster } from "#testing";
 import { root } from "../cli/cli-run.ts";
 import { eventually } from "../eventually.ts";
+import { TestProcess } from "../test-process.ts";
 
 const printed = readFileSync(join(root, "docs/examples/service.mjs"), "utf8");
 /** The service with times that suit a busy machine, for the tests in which no call should time out. */
@@ -27,16 +26,15 @@ afterEach(async () => {
   await cluster.close();
 });
 
-/** Starts the service. `ended` resolves with its exit code and its error output. */
+/** Starts the service. */
 function start(source: string) {
   const env = { ...process.env, QUORATE_ENDPOINTS: cluster.endpoints.join(), HOST: "127.0.0.1", PORT: "0" };
-  const child = spawn(process.execPath, ["--input-type=module", "--eval", source], { cwd: root, env });
-  onTestFinished(() => void child.kill("SIGKILL"));
-  const ended = Promise.all([once(child, "close"), child.stderr.toArray()]).then(([[code], chunks]) => ({
-    code,
-    stderr: chunks.join(""),
-  }));
-  return { child, ended };
+  const service = new TestProcess([process.execPath, "--input-type=module", "--eval", source], {
+    cwd: root,
+    env,
+  });
+  onTestFinished(() => service.kill());
+  return service;
 }
 
 /** Waits until the service leads, and returns its registered instance. */
@@ -47,39 +45,39 @@ async function leadingInstance() {
 }
 
 it("on SIGTERM, the manual's service resigns, deregisters, and finishes its request", async () => {
-  const { child, ended } = start(patient);
+  const service = start(patient);
   const { address, id } = await leadingInstance();
   const lock = await observer.lock("/locks/orders");
   const response = fetch(`http://${address}/7`);
   await eventually(async () => (await observer.who(lock.key)).waiters.length === 1);
-  child.kill("SIGTERM");
+  service.signal("SIGTERM");
   await eventually(async () => (await observer.leader("/elections/shop")) === undefined);
   await eventually(async () => (await observer.get(`/services/shop/${id}`)) === undefined);
   await lock.release();
   expect((await response).status).toBe(200);
-  expect(await ended).toEqual({ code: 0, stderr: "" });
+  expect(await service.end()).toMatchObject({ code: 0, stderr: "" });
 });
 
 it("the manual's service shuts down during an outage", async () => {
-  const { child, ended } = start(printed);
+  const service = start(printed);
   await leadingInstance();
   cluster.reachable = false;
-  child.kill("SIGTERM");
-  expect(await ended).toMatchObject({ code: 0 });
+  service.signal("SIGTERM");
+  expect(await service.ended).toMatchObject({ code: 0 });
 });
 
 it("the manual's service shuts down while it waits for its first connection", async () => {
   cluster.reachable = false;
-  const { child, ended } = start(printed);
-  await once(child.stdout, "data");
-  child.kill("SIGTERM");
-  expect(await ended).toEqual({ code: 0, stderr: "" });
+  const service = start(printed);
+  await service.prints(/./);
+  service.signal("SIGTERM");
+  expect(await service.end()).toMatchObject({ code: 0, stderr: "" });
 });
 
 it("the manual's service resigns and exits with 1 when its registration has ended", async () => {
-  const { ended } = start(patient);
+  const service = start(patient);
   const { id } = await leadingInstance();
   await observer.register("/services/shop", "127.0.0.1:1", { id });
-  expect(await ended).toEqual({ code: 1, stderr: expect.stringContaining("FENCED") });
+  expect(await service.end()).toMatchObject({ code: 1, stderr: expect.stringContaining("FENCED") });
   expect(await observer.leader("/elections/shop")).toBeUndefined();
 });

@@ -1,10 +1,10 @@
-import { type ChildProcess, spawn, spawnSync } from "node:child_process";
-import { once } from "node:events";
+import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { freePorts } from "../free-ports.ts";
+import { TestProcess } from "../test-process.ts";
 
 /** Returns the version of the etcd on PATH, or undefined if there is none. */
 export function etcdVersion(): string | undefined {
@@ -15,10 +15,10 @@ export function etcdVersion(): string | undefined {
 /** A real single-node etcd that runs on free ports in a temporary folder. */
 export class EtcdProcess implements AsyncDisposable {
   readonly endpoint: string;
-  readonly #process: ChildProcess;
+  readonly #process: TestProcess;
   readonly #dir: string;
 
-  private constructor(endpoint: string, process: ChildProcess, dir: string) {
+  private constructor(endpoint: string, process: TestProcess, dir: string) {
     this.endpoint = endpoint;
     this.#process = process;
     this.#dir = dir;
@@ -41,16 +41,13 @@ export class EtcdProcess implements AsyncDisposable {
       "initial-cluster": `e1=${url(peer)}`,
       ...extraFlags,
     };
-    const child = spawn(
-      "etcd",
-      Object.entries(flags).map(([name, value]) => `--${name}=${value}`),
-      { stdio: "ignore" },
-    );
+    const command = ["etcd", ...Object.entries(flags).map(([name, value]) => `--${name}=${value}`)];
+    const child = new TestProcess(command, { stdout: "ignore", stderr: "ignore" });
     const started = new EtcdProcess(`127.0.0.1:${client}`, child, dir);
     for (let tried = 0; tried < 200; tried += 1) {
       const health = await fetch(`${url(client)}/health`).catch(() => undefined);
       if (health?.ok) return started;
-      if (child.exitCode !== null) break;
+      if (!child.isRunning) break;
       await sleep(100);
     }
     await started[Symbol.asyncDispose]();
@@ -58,10 +55,7 @@ export class EtcdProcess implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    if (this.#process.exitCode === null && this.#process.signalCode === null) {
-      this.#process.kill("SIGKILL");
-      await once(this.#process, "exit");
-    }
+    await this.#process.kill();
     rmSync(this.#dir, { recursive: true, force: true });
   }
 }

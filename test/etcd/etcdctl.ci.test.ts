@@ -1,9 +1,10 @@
-import { spawn, spawnSync } from "node:child_process";
+import { spawnSync } from "node:child_process";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { cli } from "../cli/cli-run.ts";
 import { LocalCluster } from "../cluster/local-cluster.ts";
 import { eventually } from "../eventually.ts";
 import { unusedPort } from "../free-ports.ts";
+import { TestProcess } from "../test-process.ts";
 
 const version = /etcdctl version: (\S+)/.exec(
   spawnSync("etcdctl", ["version"], { encoding: "utf8", env: { ...process.env, ETCDCTL_API: "3" } }).stdout ??
@@ -15,21 +16,12 @@ let endpoints = "";
 
 /** Runs etcdctl with `input` on stdin and returns its output. */
 async function etcdctl(command: string, input = "", at = endpoints): Promise<string> {
-  const child = spawn(
-    "etcdctl",
-    ["--endpoints", at, "--dial-timeout", "60s", "--command-timeout", "60s", ...command.split(" ")],
-    {
-      env: { ...process.env, ETCDCTL_API: "3" },
-      stdio: ["pipe", "pipe", "pipe"],
-    },
-  );
-  // A command that reads no input may have exited already.
-  child.stdin.on("error", () => undefined);
-  child.stdin.end(input);
-  let text = "";
-  for (const stream of [child.stdout, child.stderr]) stream.on("data", (piece) => (text += piece));
-  await new Promise((resolve) => child.on("close", resolve));
-  return text.trim();
+  const flags = ["--endpoints", at, "--dial-timeout", "60s", "--command-timeout", "60s"];
+  const env = { ...process.env, ETCDCTL_API: "3" };
+  const running = new TestProcess(["etcdctl", ...flags, ...command.split(" ")], { env, stdin: "pipe" });
+  running.child.stdin.end(input);
+  await running.ended;
+  return running.output.trim();
 }
 
 beforeAll(async () => {

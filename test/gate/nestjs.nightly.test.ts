@@ -1,5 +1,4 @@
-import { type ChildProcess, execFile, spawn } from "node:child_process";
-import { once } from "node:events";
+import { execFile } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -8,6 +7,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vites
 import { fenceGate } from "#sdk";
 import { LocalCluster } from "../cluster/local-cluster.ts";
 import { eventually } from "../eventually.ts";
+import { TestProcess } from "../test-process.ts";
 import { createNestProject } from "./nest-project.ts";
 import { Postgres } from "./postgres.ts";
 import { postgresPrograms } from "./postgres-programs.ts";
@@ -16,7 +16,7 @@ const programs = postgresPrograms();
 
 /** A running copy of the service. */
 interface Copy {
-  readonly process: ChildProcess;
+  readonly process: TestProcess;
   readonly url: string;
 }
 
@@ -42,13 +42,13 @@ describe.runIf(programs !== undefined)("the manual's NestJS service on PostgreSQ
   });
 
   async function startCopy(env: Readonly<Record<string, string>>): Promise<Copy> {
-    const child = spawn(process.execPath, ["dist/main.js"], {
+    const copy = new TestProcess([process.execPath, "dist/main.js"], {
       cwd: folder,
       env: { ...process.env, ...postgres.env, ...env, QUORATE_ENDPOINTS: cluster.endpoints.join() },
-      stdio: ["ignore", "pipe", "inherit"],
+      stderr: "inherit",
     });
-    onTestFinished(() => void child.kill("SIGKILL"));
-    return { process: child, url: String(await once(child.stdout, "data")).trim() };
+    onTestFinished(() => copy.kill());
+    return { process: copy, url: (await copy.prints(/^.+(?=\n)/))[0] };
   }
 
   /**
@@ -71,11 +71,11 @@ describe.runIf(programs !== undefined)("the manual's NestJS service on PostgreSQ
       await blocker.query("BEGIN; LOCK TABLE accounts");
       const interrupted = deposit(victim);
       await eventually(async () => (await postgres.connections("wait_event_type = 'Lock'")) > 0, "the read");
-      victim.process.kill(signal);
+      victim.process.signal(signal);
       await blocker.query("COMMIT");
       blocker.release();
       await Promise.all([other, other, other].map(deposit));
-      if (signal === "SIGSTOP") victim.process.kill("SIGCONT");
+      if (signal === "SIGSTOP") victim.process.signal("SIGCONT");
       else victim = await startCopy(env);
       await interrupted;
       await Promise.all([victim, other, victim, other].map(deposit));

@@ -1,19 +1,19 @@
-import { type ChildProcess, execFileSync, spawn } from "node:child_process";
-import { once } from "node:events";
+import { execFileSync } from "node:child_process";
 import { chownSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Pool } from "pg";
 import { eventually } from "../eventually.ts";
+import { TestProcess } from "../test-process.ts";
 
 /** A PostgreSQL server of the test's own, on a Unix socket in a temporary folder. */
 export class Postgres implements AsyncDisposable {
   /** A pool for the test's own statements. */
   readonly admin: Pool;
   readonly #dir: string;
-  readonly #server: ChildProcess;
+  readonly #server: TestProcess;
 
-  private constructor(dir: string, server: ChildProcess) {
+  private constructor(dir: string, server: TestProcess) {
     this.#dir = dir;
     this.#server = server;
     this.admin = new Pool(this.settings);
@@ -28,7 +28,12 @@ export class Postgres implements AsyncDisposable {
     const [data, as] = [join(dir, "data"), { ...nobody, cwd: dir }];
     execFileSync(join(bin, "initdb"), ["-D", data, "-U", "test", "-A", "trust", "--no-sync"], as);
     const flags = ["-D", data, "-k", dir, "-p", "5432", "-c", "listen_addresses=", "-c", "fsync=off"];
-    const postgres = new Postgres(dir, spawn(join(bin, "postgres"), flags, { ...as, stdio: "ignore" }));
+    const server = new TestProcess([join(bin, "postgres"), ...flags], {
+      ...as,
+      stdout: "ignore",
+      stderr: "ignore",
+    });
+    const postgres = new Postgres(dir, server);
     await eventually(() => postgres.admin.query("SELECT").then(Boolean, () => false), "PostgreSQL");
     return postgres;
   }
@@ -52,8 +57,7 @@ export class Postgres implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     await this.admin.end();
     // A smart shutdown waits for the connections that pg is still closing.
-    this.#server.kill("SIGTERM");
-    if (this.#server.exitCode === null) await once(this.#server, "exit");
+    await this.#server.end("SIGTERM");
     rmSync(this.#dir, { recursive: true, force: true });
   }
 }

@@ -1,4 +1,3 @@
-import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { connect } from "node:net";
@@ -10,6 +9,7 @@ import { root } from "../cli/cli-run.ts";
 import { CertificateFolder } from "../cluster/certificate-folder.ts";
 import { LocalCluster } from "../cluster/local-cluster.ts";
 import { eventually, eventuallyPasses } from "../eventually.ts";
+import { TestProcess } from "../test-process.ts";
 
 /** A load that even a busy machine achieves. */
 const LOAD = ["--rate", "20", "--concurrency", "2", "--keys", "2"];
@@ -25,7 +25,7 @@ let secure: LocalCluster;
 let rootToken: string;
 /** The variables for the secure cluster, with a token that is limited to /jepsen. */
 let shell: Record<string, string>;
-const started: { readonly child: ChildProcess; readonly end: Promise<unknown> }[] = [];
+const started: TestProcess[] = [];
 
 beforeAll(async () => {
   certificates = await CertificateFolder.make(["n1"], ["suite"]);
@@ -53,8 +53,7 @@ beforeAll(async () => {
 });
 
 afterAll(async () => {
-  for (const { child } of started) child.kill();
-  await Promise.all(started.map(({ end }) => end));
+  await Promise.all(started.map((each) => each.end("SIGTERM")));
   await plain?.[Symbol.asyncDispose]();
   await secure?.[Symbol.asyncDispose]();
   certificates?.[Symbol.dispose]();
@@ -62,14 +61,12 @@ afterAll(async () => {
 
 function jepsen(args: readonly string[], variables = {}) {
   const inherited = Object.entries(process.env).filter(([name]) => !name.startsWith("QUORATE_"));
-  const child = spawn(process.execPath, [join(root, "dist/checker/main.js"), ...args], {
+  const running = new TestProcess([process.execPath, join(root, "dist/checker/main.js"), ...args], {
     env: { ...Object.fromEntries(inherited), ...variables },
   });
-  let output = "";
-  for (const stream of [child.stdout, child.stderr]) stream.on("data", (chunk) => (output += chunk));
-  const end = once(child, "close").then(([code]) => ({ code, output }));
-  started.push({ child, end });
-  return { child, end, output: () => output };
+  started.push(running);
+  const end = running.ended.then(({ code }) => ({ code, output: running.output }));
+  return { child: running.child, end, output: () => running.output };
 }
 
 function run(args: readonly string[], variables = {}) {

@@ -1,10 +1,9 @@
-import { type ChildProcess, spawn } from "node:child_process";
-import { once } from "node:events";
 import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { eventually } from "../eventually.ts";
+import { TestProcess } from "../test-process.ts";
 
 const JEPSEN = fileURLToPath(new URL("../../dist/checker/main.js", import.meta.url));
 
@@ -25,29 +24,25 @@ interface HistoryEvent {
 /** One run of the `quorate-jepsen` command. */
 export class JepsenRun implements AsyncDisposable {
   readonly #out = mkdtempSync(join(tmpdir(), "quorate-jepsen-"));
-  readonly #child: ChildProcess;
-  readonly #closed: Promise<unknown>;
-  #hasClosed = false;
-  #output = "";
+  readonly #process: TestProcess;
 
   constructor(...args: string[]) {
-    this.#child = spawn(process.execPath, [JEPSEN, "run", "--nodes", "3", "--out", this.#out, ...args], {
-      stdio: ["ignore", "pipe", "pipe"],
-    });
-    const collect = (chunk: Buffer): void => {
-      this.#output += chunk.toString();
-    };
-    this.#child.stdout?.on("data", collect);
-    this.#child.stderr?.on("data", collect);
-    this.#closed = once(this.#child, "close").then(() => {
-      this.#hasClosed = true;
-    });
+    this.#process = new TestProcess([
+      process.execPath,
+      JEPSEN,
+      "run",
+      "--nodes",
+      "3",
+      "--out",
+      this.#out,
+      ...args,
+    ]);
   }
 
   /** Waits until the run's nodes are ready. Throws with the run's output on early exit or timeout. */
   async begun(timeoutMs = 50_000): Promise<void> {
-    const isReady = (): boolean => /^3 nodes ready/m.test(this.#output);
-    await eventually(() => this.#hasClosed || isReady(), "the nodes of a run", timeoutMs).catch(() => {
+    const isReady = (): boolean => /^3 nodes ready/m.test(this.#process.output);
+    await eventually(() => this.#process.hasEnded || isReady(), "the nodes of a run", timeoutMs).catch(() => {
       throw this.#failure(`the nodes were not ready within ${timeoutMs} ms`);
     });
     if (!isReady()) throw this.#failure("the run ended before its nodes were ready");
@@ -55,8 +50,8 @@ export class JepsenRun implements AsyncDisposable {
 
   /** Waits for the run to exit, and returns its exit code and output. */
   async end(): Promise<{ code: number | null; output: string }> {
-    await this.#closed;
-    return { code: this.#child.exitCode, output: this.#output };
+    const { code } = await this.#process.ended;
+    return { code, output: this.#process.output };
   }
 
   /** The contents of results.json. */
@@ -77,14 +72,13 @@ export class JepsenRun implements AsyncDisposable {
   }
 
   #failure(problem: string): Error {
-    const status = this.#child.exitCode ?? this.#child.signalCode ?? "still running";
-    return new Error(`${problem} (exit status: ${status}). Its output:\n${this.#output}`);
+    const status = this.#process.child.exitCode ?? this.#process.child.signalCode ?? "still running";
+    return new Error(`${problem} (exit status: ${status}). Its output:\n${this.#process.output}`);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     // SIGTERM lets the run stop its servers too.
-    if (!this.#hasClosed) this.#child.kill("SIGTERM");
-    await this.#closed;
+    await this.#process.end("SIGTERM");
     rmSync(this.#out, { recursive: true, force: true });
   }
 }

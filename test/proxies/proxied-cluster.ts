@@ -1,15 +1,14 @@
-import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { TestContext } from "vitest";
 import type { TlsOptions } from "#sdk";
 import { TcpProxy } from "#testing/network";
-import { spawnFollower } from "../bench/systems/follower.ts";
 import { CertificateFolder } from "../cluster/certificate-folder.ts";
 import { accepts, LocalCluster } from "../cluster/local-cluster.ts";
 import { SERVER } from "../cluster/server-run.ts";
 import { eventually } from "../eventually.ts";
 import { freePorts } from "../free-ports.ts";
+import { TestProcess } from "../test-process.ts";
 import { haproxyConfiguration, haproxyHttpConfiguration, nginxConfiguration } from "./configurations.ts";
 import { proxyProgram } from "./proxy-programs.ts";
 
@@ -118,19 +117,13 @@ async function runProxy(
   ports: readonly number[],
   onTestFinished: Scope["onTestFinished"],
 ): Promise<void> {
-  const child = spawnFollower(command, { stdio: ["ignore", "ignore", "pipe"] });
-  const closed = once(child, "close");
-  let log = "";
-  child.stderr?.on("data", (chunk) => {
-    log += chunk;
-  });
+  const proxy = new TestProcess(command, { stdout: "ignore" });
   onTestFinished(async (context) => {
-    child.kill("SIGKILL");
-    await closed;
-    if (context?.task.result?.state === "fail") console.error(log.slice(-2_000));
+    const { stderr } = await proxy.end("SIGKILL");
+    if (context?.task.result?.state === "fail") console.error(stderr.slice(-2_000));
   });
   await eventually(async () => {
-    if (child.exitCode !== null) throw new Error(`${command[0]} has ended: ${log}`);
+    if (!proxy.isRunning) throw new Error(`${command[0]} has ended: ${proxy.stderr}`);
     return (await Promise.all(ports.map(accepts))).every(Boolean);
   }, `${command[0]} to listen`);
 }

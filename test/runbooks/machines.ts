@@ -1,4 +1,3 @@
-import { spawn } from "node:child_process";
 import { randomInt } from "node:crypto";
 import { once } from "node:events";
 import { appendFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -13,6 +12,7 @@ import { type ConnectOptions, connect, type Quorate } from "#sdk";
 import { installCommand } from "../cli/cli-run.ts";
 import { eventually, eventuallyPasses } from "../eventually.ts";
 import { unusedPort } from "../free-ports.ts";
+import { TestProcess } from "../test-process.ts";
 import { Machine } from "./machine.ts";
 import { Page, type PageCommand } from "./page.ts";
 import { installStandIns } from "./stand-ins.ts";
@@ -248,19 +248,9 @@ export class Machines implements AsyncDisposable {
       ...machine.env,
     };
     const script = machine.rooted(this.localized([...machine.exports, line].join("\n")));
-    const child = spawn("timeout", ["60", "bash", "--norc", "-uo", "pipefail", "-c", script], {
-      cwd: machine.root,
-      env,
-      stdio: ["ignore", "pipe", "pipe"],
-    });
-    let output = "";
-    for (const stream of [child.stdout, child.stderr]) {
-      stream.setEncoding("utf8").on("data", (text: string) => {
-        output += text;
-      });
-    }
-    const [code] = (await once(child, "close")) as [number | null];
-    return { code, output };
+    const command = ["timeout", "60", "bash", "--norc", "-uo", "pipefail", "-c", script];
+    const shell = new TestProcess(command, { cwd: machine.root, env });
+    return { code: (await shell.ended).code, output: shell.output };
   }
 
   /**

@@ -1,8 +1,8 @@
-import { spawn, spawnSync } from "node:child_process";
-import { once } from "node:events";
+import { spawnSync } from "node:child_process";
 import { readdirSync } from "node:fs";
 import { expect, it } from "vitest";
 import { eventually, sleep } from "../eventually.ts";
+import { TestProcess } from "../test-process.ts";
 import { Machines } from "./machines.ts";
 import { skipUnless } from "./needed-tool.ts";
 import { Page } from "./page.ts";
@@ -31,9 +31,8 @@ it("a slow disk: write latency identifies it, and the node moves to another disk
   const calls = "fsync,fdatasync";
   const inject = ["-e", `trace=${calls}`, "-e", `inject=${calls}:delay_exit=400000`];
   const pid = String(machines.machine("n3").pid);
-  const tracer = spawn("strace", ["-f", "-q", "-o", "/dev/null", ...inject, "-p", pid], { stdio: "ignore" });
   // strace exits with the traced process.
-  const traced = once(tracer, "exit");
+  await using tracer = new TestProcess(["strace", "-f", "-q", "-o", "/dev/null", ...inject, "-p", pid]);
   await using client = await machines.connect({ session: true });
   const page = new Page("slow-disk");
   await machines.expectSymptoms(page);
@@ -54,7 +53,7 @@ it("a slow disk: write latency identifies it, and the node moves to another disk
   expect(Math.max(writes.get("n1") ?? 0, writes.get("n2") ?? 0)).toBeLessThan(writes.get("n3") ?? 0);
   await machines.follow(page, "Fix");
   await machines.follow(page, "Move to another disk");
-  await traced;
+  await tracer.ended;
   await machines.follow(page, "Afterwards");
   expect(readdirSync(machines.machine("n3").dataDir)).toEqual([]);
   await machines.expectHealthy();

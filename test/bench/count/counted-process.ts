@@ -1,11 +1,9 @@
-import type { ChildProcess } from "node:child_process";
-import { once } from "node:events";
-import { closeSync, mkdirSync, openSync, readFileSync, rmSync } from "node:fs";
+import { mkdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { root } from "../../cli/cli-run.ts";
+import { TestProcess } from "../../test-process.ts";
 import { run } from "../storage/programs.ts";
-import { spawnFollower } from "../systems/follower.ts";
 import { type Plan, WARM_UP_WINDOWS } from "./plan.ts";
 import { type Profile, parseCodeMap, parseProfile } from "./profile.ts";
 
@@ -53,7 +51,7 @@ export const ring = ["leader", "follower", "other-follower", "client"] as const;
 export class CountedProcess implements AsyncDisposable {
   /** Resolves when the process exits with 0. Otherwise it rejects with the end of its output. */
   readonly ended: Promise<void>;
-  readonly #child: ChildProcess;
+  readonly #process: TestProcess;
   readonly #dir: string;
 
   constructor(name: (typeof ring)[number], args: readonly string[], ringDir: string, plan: Plan) {
@@ -70,23 +68,17 @@ export class CountedProcess implements AsyncDisposable {
     };
     const tool = plan.roles.some((role) => role === name) ? CALLGRIND : [];
     const node = [process.execPath, ...V8_FLAGS, "--import", import.meta.resolve("./meter.ts")];
-    const log = openSync(join(this.#dir, "log"), "a");
-    this.#child = spawnFollower([...tool, ...node, ...args], {
-      cwd: this.#dir,
-      env,
-      stdio: ["ignore", log, log],
-    });
-    closeSync(log);
-    this.ended = once(this.#child, "exit").then(([code, signal]) => {
+    const logFile = join(this.#dir, "log");
+    this.#process = new TestProcess([...tool, ...node, ...args], { cwd: this.#dir, env, logFile });
+    this.ended = this.#process.ended.then(({ code, signal }) => {
       if (code !== 0)
-        throw new Error(`the ${name} ended with ${code ?? signal}:\n${this.#read("log").slice(-2_000)}`);
+        throw new Error(`the ${name} ended with ${code ?? signal}:\n${this.#process.output.slice(-2_000)}`);
     });
     process.on("exit", () => rmSync(this.#codeMap, { force: true }));
   }
 
   get pid(): number {
-    if (this.#child.pid === undefined) throw new Error("a process of the count could not be started");
-    return this.#child.pid;
+    return this.#process.pid;
   }
 
   /** Returns what the main thread did in a window. The first after the warm-up is 1. */
@@ -98,7 +90,7 @@ export class CountedProcess implements AsyncDisposable {
 
   /** V8 ignores TMPDIR for this file. */
   get #codeMap(): string {
-    return `/tmp/perf-${this.#child.pid}.map`;
+    return `/tmp/perf-${this.#process.pid}.map`;
   }
 
   #read(file: string): string {
@@ -106,7 +98,7 @@ export class CountedProcess implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    this.#child.kill("SIGKILL");
+    this.#process.signal("SIGKILL");
     await Promise.allSettled([this.ended]);
   }
 }

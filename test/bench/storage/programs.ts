@@ -1,9 +1,8 @@
-import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { root } from "../../cli/cli-run.ts";
-import { spawnFollower } from "../systems/follower.ts";
+import { TestProcess } from "../../test-process.ts";
 
 /**
  * Runs a command and returns its output.
@@ -11,14 +10,9 @@ import { spawnFollower } from "../systems/follower.ts";
  */
 export async function run(command: readonly string[]): Promise<string> {
   const env = { ...process.env, QUORATE_CONTEXTS: join(root, "no-contexts.json") };
-  const child = spawnFollower(command, { stdio: ["ignore", "pipe", "pipe"], env });
-  const [out, error, [code]] = await Promise.all([
-    child.stdout?.toArray(),
-    child.stderr?.toArray(),
-    once(child, "close"),
-  ]);
-  if (code !== 0) throw new Error(error?.join("").trim().slice(-500) || `${command[0]} failed`);
-  return out?.join("") ?? "";
+  const { code, stdout, stderr } = await new TestProcess(command, { env }).end();
+  if (code !== 0) throw new Error(stderr.trim().slice(-500) || `${command[0]} failed`);
+  return stdout;
 }
 
 /** Compiles a C program of this directory into the benchmark's temporary folder, and returns its path. */

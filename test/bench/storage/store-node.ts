@@ -1,11 +1,9 @@
-import type { ChildProcess } from "node:child_process";
-import { once } from "node:events";
-import { closeSync, mkdtempSync, openSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { sleep } from "../../eventually.ts";
 import { freePorts } from "../../free-ports.ts";
-import { spawnFollower } from "../systems/follower.ts";
+import { TestProcess } from "../../test-process.ts";
 import type { Place } from "./products.ts";
 import { StoreClient } from "./store-client.ts";
 
@@ -20,7 +18,7 @@ export class StoreNode implements AsyncDisposable {
   readonly place: Place;
   /** Holds the data directory and the log. */
   readonly folder: string;
-  #child: ChildProcess | undefined;
+  #process: TestProcess | undefined;
   #client: StoreClient;
 
   private constructor(place: Place, folder: string) {
@@ -49,8 +47,8 @@ export class StoreNode implements AsyncDisposable {
     return pid;
   }
 
-  get #running(): ChildProcess | undefined {
-    return this.#child?.exitCode === null && this.#child.signalCode === null ? this.#child : undefined;
+  get #running(): TestProcess | undefined {
+    return this.#process?.isRunning ? this.#process : undefined;
   }
 
   /** Starts the node, and waits until `serves` succeeds: by default, a linearizable read. */
@@ -58,9 +56,7 @@ export class StoreNode implements AsyncDisposable {
     command: readonly string[],
     serves = (client: StoreClient): Promise<unknown> => client.range("/none"),
   ): Promise<void> {
-    const log = openSync(join(this.folder, "log"), "a");
-    this.#child = spawnFollower(command, { stdio: ["ignore", log, log] });
-    closeSync(log);
+    this.#process = new TestProcess(command, { logFile: join(this.folder, "log") });
     const beganMs = performance.now();
     for (let waitedMs = 0; this.#running && waitedMs < START_MS_MAX; waitedMs = performance.now() - beganMs) {
       await sleep(Math.max(POLL_MS_MIN, waitedMs * POLL_SHARE));
@@ -74,8 +70,7 @@ export class StoreNode implements AsyncDisposable {
 
   async stop(signal: "SIGTERM" | "SIGKILL"): Promise<void> {
     this.#client[Symbol.dispose]();
-    const child = this.#running;
-    if (child?.kill(signal)) await once(child, "exit");
+    await this.#process?.end(signal);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -1,10 +1,8 @@
-import type { ChildProcess } from "node:child_process";
-import { once } from "node:events";
-import { closeSync, mkdtempSync, openSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { eventually } from "../../eventually.ts";
-import { spawnFollower } from "./follower.ts";
+import { TestProcess } from "../../test-process.ts";
 import type { System, SystemName } from "./system.ts";
 
 /** The command and client endpoint of one node of a compared system. */
@@ -41,7 +39,7 @@ export class PeerSystem implements System {
   readonly #peer: Peer;
   readonly #dir: string;
   readonly #nodes: readonly PeerNode[];
-  readonly #processes: ChildProcess[] = [];
+  readonly #processes: TestProcess[] = [];
 
   private constructor(peer: Peer, dir: string, nodes: readonly PeerNode[]) {
     this.name = peer.name;
@@ -68,7 +66,7 @@ export class PeerSystem implements System {
   }
 
   get pids(): number[] {
-    return this.#processes.flatMap((child) => (isRunning(child) ? (child.pid ?? []) : []));
+    return this.#processes.flatMap((each) => (each.isRunning ? each.pid : []));
   }
 
   async status(): Promise<{ leader: number; revision: number }> {
@@ -98,21 +96,15 @@ export class PeerSystem implements System {
   launch(index: number): void {
     const node = this.#nodes[index];
     if (node === undefined) throw new Error(`no node ${index}`);
-    const log = openSync(join(this.#dir, "log"), "a");
-    this.#processes[index] = spawnFollower(node.command, { stdio: ["ignore", log, log] });
-    closeSync(log);
+    this.#processes[index] = new TestProcess(node.command, { logFile: join(this.#dir, "log") });
   }
 
   signal(index: number, signal: NodeJS.Signals): void {
-    this.#processes[index]?.kill(signal);
+    this.#processes[index]?.signal(signal);
   }
 
   async end(index: number, signal: "SIGKILL" | "SIGTERM"): Promise<void> {
-    const child = this.#processes[index];
-    if (child === undefined || !isRunning(child)) return;
-    const gone = once(child, "exit");
-    child.kill(signal);
-    await gone;
+    await this.#processes[index]?.end(signal);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -120,8 +112,4 @@ export class PeerSystem implements System {
     await Promise.all(this.#processes.map((_, i) => this.end(i, "SIGKILL")));
     rmSync(this.#dir, { recursive: true, force: true });
   }
-}
-
-function isRunning({ exitCode, signalCode }: ChildProcess): boolean {
-  return exitCode === null && signalCode === null;
 }

@@ -1,14 +1,12 @@
 import { execFileSync } from "node:child_process";
-import { once } from "node:events";
 import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { createInterface } from "node:readline";
 import { eventually, sleep } from "../../eventually.ts";
+import { TestProcess } from "../../test-process.ts";
 import { type Figures, type Outcome, outcomeOf } from "../comparison/outcome.ts";
 import { compiledGo } from "../drivers/go-client.ts";
 import { sdkOf } from "../load/scenario.ts";
-import { spawnFollower } from "../systems/follower.ts";
 import type { Installed, System } from "../systems/system.ts";
 import { type Fault, faults } from "./faults.ts";
 import { GapMeter, lengthMs } from "./gap-meter.ts";
@@ -130,11 +128,7 @@ async function writeWithSdk(system: System, acknowledged: () => void): Promise<(
 }
 
 function writeWithGo(program: string, system: System, acknowledged: () => void): () => Promise<void> {
-  const child = spawnFollower([program, system.endpoints.join(",")], { stdio: ["ignore", "pipe", "ignore"] });
-  const gone = once(child, "exit");
-  if (child.stdout !== null) createInterface(child.stdout).on("line", acknowledged);
-  return async () => {
-    child.kill("SIGKILL");
-    await gone;
-  };
+  const writer = new TestProcess([program, system.endpoints.join(",")], { stdout: "pipe", stderr: "ignore" });
+  writer.lines().on("line", acknowledged);
+  return () => writer.kill();
 }

@@ -1,13 +1,11 @@
-import { once } from "node:events";
-import { createInterface } from "node:readline";
 import { create } from "@bufbuild/protobuf";
 import { grpcServiceDefinition } from "#proto";
 import { KV, PutRequestSchema } from "#proto/etcd";
 import { sleep } from "../../eventually.ts";
+import { TestProcess } from "../../test-process.ts";
 import { zookeeperLoad } from "../drivers/zookeeper.ts";
 import { GrpcClient } from "../load/grpc-client.ts";
 import { sdkOf } from "../load/scenario.ts";
-import { spawnFollower } from "../systems/follower.ts";
 import type { SystemName } from "../systems/system.ts";
 import type { GapMeter } from "./gap-meter.ts";
 
@@ -86,21 +84,13 @@ export const writers: Readonly<Record<SystemName, Writer>> = {
     client: "its Java client, ten sessions",
     begin: async (endpoints, meter, dir) => {
       const command = zookeeperLoad(dir, endpoints.join(","), "failover", ZOOKEEPER_SESSIONS);
-      const child = spawnFollower(command, { stdio: ["ignore", "pipe", "inherit"] });
-      const gone = once(child, "exit");
+      const writer = new TestProcess(command, { stdout: "pipe", stderr: "inherit" });
       // Each line has the times of two consecutive acknowledgements.
-      if (child.stdout !== null) {
-        createInterface(child.stdout).on("line", (line) => {
-          const [before, now] = line.split(" ").map(Number);
-          meter.acknowledged(now, before);
-        });
-      }
-      return {
-        [Symbol.asyncDispose]: async () => {
-          child.kill("SIGKILL");
-          await gone;
-        },
-      };
+      writer.lines().on("line", (line) => {
+        const [before, now] = line.split(" ").map(Number);
+        meter.acknowledged(now, before);
+      });
+      return writer;
     },
   },
 };

@@ -1,8 +1,8 @@
-import { type ChildProcess, spawn } from "node:child_process";
 import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { eventually } from "../../eventually.ts";
+import { TestProcess } from "../../test-process.ts";
 import { installCommand } from "../cli-run.ts";
 
 /** Programs that the examples call besides `quorate`: each reads its input, and reports that it ran. */
@@ -45,21 +45,13 @@ export interface LineEnd {
   readonly output: string;
 }
 
-/** A running command line. */
-export interface RunningLine {
-  readonly child: ChildProcess;
-  /** Combined stdout and stderr so far. */
-  readonly output: string;
-  readonly ended: boolean;
-}
-
 /**
  * A folder in which the examples run verbatim in a shell. Disposal kills its processes and removes its files.
  */
 export class Sandbox implements AsyncDisposable {
   readonly dir = mkdtempSync(join(tmpdir(), "quorate-examples-"));
   readonly env: NodeJS.ProcessEnv;
-  readonly #running = new Set<ChildProcess>();
+  readonly #running = new Set<TestProcess>();
 
   /** `connection` has the variables that select the cluster. */
   constructor(connection: NodeJS.ProcessEnv) {
@@ -88,38 +80,24 @@ export class Sandbox implements AsyncDisposable {
     try {
       if (until !== undefined) {
         await eventually(
-          () => running.ended || until.test(running.output),
+          () => running.hasEnded || until.test(running.output),
           `${line} to print ${until}, not ${running.output}`,
         );
-        signal(running.child, "SIGINT");
+        signal(running, "SIGINT");
       }
-      await eventually(() => running.ended, `the end of: ${line}`);
+      await eventually(() => running.hasEnded, `the end of: ${line}`);
       return { code: running.child.exitCode, output: running.output };
     } finally {
-      signal(running.child, "SIGKILL");
+      signal(running, "SIGKILL");
     }
   }
 
   /** Starts a line. If it does not end by itself, it runs until the sandbox is disposed of. */
-  start(line: string, shell = "bash"): RunningLine {
-    const child = spawn(shell, ["-c", line], {
-      cwd: this.dir,
-      env: this.env,
-      stdio: ["ignore", "pipe", "pipe"],
-      // Use a separate process group, as a terminal does, so that Ctrl-C reaches all child processes.
-      detached: true,
-    });
-    const running = { child, output: "", ended: false };
-    for (const stream of [child.stdout, child.stderr]) {
-      stream.setEncoding("utf8").on("data", (text: string) => {
-        running.output += text;
-      });
-    }
-    child.once("close", () => {
-      running.ended = true;
-      this.#running.delete(child);
-    });
-    this.#running.add(child);
+  start(line: string, shell = "bash"): TestProcess {
+    // A separate process group, as in a terminal, lets Ctrl-C reach all child processes.
+    const running = new TestProcess([shell, "-c", line], { cwd: this.dir, env: this.env, detached: true });
+    void running.ended.then(() => this.#running.delete(running));
+    this.#running.add(running);
     return running;
   }
 
@@ -130,7 +108,7 @@ export class Sandbox implements AsyncDisposable {
 }
 
 /** Signals a child and everything it started. */
-function signal({ pid = 0 }: ChildProcess, name: NodeJS.Signals): void {
+function signal({ pid }: TestProcess, name: NodeJS.Signals): void {
   try {
     process.kill(-pid, name);
   } catch {

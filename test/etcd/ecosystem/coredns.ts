@@ -5,10 +5,10 @@ import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { eventually } from "../../eventually.ts";
 import { unusedPort } from "../../free-ports.ts";
+import { TestProcess } from "../../test-process.ts";
 import type { Checks } from "./checks.ts";
 import { Keys } from "./keys.ts";
 import { condaForge, type Needed } from "./programs.ts";
-import { Running } from "./running.ts";
 import type { Store } from "./store.ts";
 
 export const needed: readonly Needed[] = [{ program: "coredns", from: condaForge("coredns") }];
@@ -20,7 +20,9 @@ export async function tryCoreDns(store: Store, checks: Checks): Promise<void> {
   const file = join(tmpdir(), "Corefile");
   const zone = `etcd example.test {\n path /skydns\n endpoint ${store.urls.join(" ")}\n}`;
   writeFileSync(file, `.:${port} {\nbind 127.0.0.1\nerrors\n${zone}\n}\n`);
-  await using coredns = new Running(["coredns", "-conf", file], join(tmpdir(), "coredns.log"));
+  await using coredns = new TestProcess(["coredns", "-conf", file], {
+    logFile: join(tmpdir(), "coredns.log"),
+  });
   const resolver = new Resolver({ timeout: 2_000, tries: 1 });
   resolver.setServers([`127.0.0.1:${port}`]);
 
@@ -34,7 +36,7 @@ export async function tryCoreDns(store: Store, checks: Checks): Promise<void> {
       },
       `the answer ${JSON.stringify(wanted)}`,
     ).catch((error: unknown) => {
-      throw new Error(`${error}, not ${JSON.stringify(answer)}\n${coredns.log.slice(-1_000)}`);
+      throw new Error(`${error}, not ${JSON.stringify(answer)}\n${coredns.output.slice(-1_000)}`);
     });
     return undefined;
   };

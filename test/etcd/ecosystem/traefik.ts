@@ -5,10 +5,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { eventually } from "../../eventually.ts";
 import { unusedPort } from "../../free-ports.ts";
+import { TestProcess } from "../../test-process.ts";
 import type { Checks } from "./checks.ts";
 import { Keys } from "./keys.ts";
 import { condaForge, type Needed } from "./programs.ts";
-import { Running } from "./running.ts";
 import type { Store } from "./store.ts";
 
 export const needed: readonly Needed[] = [{ program: "traefik", from: condaForge("traefik") }];
@@ -40,7 +40,7 @@ export async function tryTraefik(store: Store, checks: Checks): Promise<void> {
     ],
     ...["--global.checkNewVersion=false", "--global.sendAnonymousUsage=false"],
   ];
-  await using traefik = new Running(command, join(tmpdir(), "traefik.log"));
+  await using traefik = new TestProcess(command, { logFile: join(tmpdir(), "traefik.log") });
 
   /** Waits until a request for `path` gets the expected response. */
   const answers = async (path: string, wanted: string): Promise<undefined> => {
@@ -50,7 +50,7 @@ export async function tryTraefik(store: Store, checks: Checks): Promise<void> {
       text = response === undefined ? "nothing" : await response.text();
       return text.trim() === wanted;
     }, `${path} to be answered by ${wanted}`).catch((error: unknown) => {
-      throw new Error(`${error}, not by ${text}\n${traefik.log.slice(-1_000)}`);
+      throw new Error(`${error}, not by ${text}\n${traefik.output.slice(-1_000)}`);
     });
     return undefined;
   };

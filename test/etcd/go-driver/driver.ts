@@ -1,15 +1,14 @@
-import { execFile, spawn } from "node:child_process";
-import { once } from "node:events";
+import { execFile } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { createInterface } from "node:readline";
 import { promisify } from "node:util";
 import { root } from "../../cli/cli-run.ts";
 import { LocalCluster } from "../../cluster/local-cluster.ts";
 import { eventually, sleep } from "../../eventually.ts";
 import { sdkOf, serverOf } from "../../promises/checkout.ts";
 import { Random } from "../../simulator/world/random.ts";
+import { TestProcess } from "../../test-process.ts";
 import { goEnvironment } from "../ecosystem/clients/clients.ts";
 import { EtcdProcess } from "../etcd-process.ts";
 import { contend } from "./contenders.ts";
@@ -97,19 +96,15 @@ async function withGoClients(
   try {
     const program = join(folder, "client");
     await promisify(execFile)("go", ["build", "-o", program], { cwd: GO_SOURCES, env: goEnvironment() });
-    const child = spawn(program, [endpoints.join(), String(seed)]);
-    const closed = once(child, "close");
-    let log = "";
-    child.stderr.on("data", (text) => {
-      log = (log + text).slice(-4_000);
+    await using go = new TestProcess([program, endpoints.join(), String(seed)], {
+      stdin: "pipe",
+      stdout: "pipe",
     });
-    createInterface(child.stdout).on("line", (line) => history.add(JSON.parse(line)));
-    await work().catch((error: unknown) => {
-      child.kill();
-      throw error;
-    });
-    child.stdin.end();
-    if ((await closed)[0] !== 0) throw new Error(`the Go program failed:\n${log}`);
+    go.lines().on("line", (line) => history.add(JSON.parse(line)));
+    await work();
+    go.child.stdin?.end();
+    const { code, stderr } = await go.end();
+    if (code !== 0) throw new Error(`the Go program failed:\n${stderr.slice(-4_000)}`);
   } finally {
     rmSync(folder, { recursive: true });
   }

@@ -1,10 +1,9 @@
-import { spawn } from "node:child_process";
-import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { commandOf, sdkUrlOf } from "../../built-checkout.ts";
 import { root } from "../../cli/cli-run.ts";
+import { TestProcess } from "../../test-process.ts";
 import type { Checkouts } from "./pairing.ts";
 
 /** Runs `mixed-locks.mjs` on new nodes under the fault tester. A failed run keeps its files. */
@@ -17,7 +16,7 @@ export async function problemsUnderFaults(checkouts: Checkouts): Promise<string[
     ...["--concurrency", "10", "--rate", "30", "--time-limit", "60"],
   ];
   const env = { ...process.env, OLD_SDK: sdkUrlOf(checkouts.old) };
-  const [code] = await once(spawn(process.execPath, args, { env, stdio: ["ignore", 2, 2] }), "close");
+  const { code } = await new TestProcess([process.execPath, ...args], { env, stdout: 2, stderr: 2 }).ended;
   if (code !== 0) return [`the fault tester exited with ${code}; see ${out}`];
   rmSync(out, { recursive: true });
   return [];

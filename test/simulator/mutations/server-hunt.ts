@@ -1,8 +1,7 @@
-import { spawn } from "node:child_process";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { text } from "node:stream/consumers";
+import { TestProcess } from "../../test-process.ts";
 import { bundleServer, root, withBundleFolder } from "../build/bundle.ts";
 import type { Caught } from "./hunt.ts";
 import type { Mutation, Patch, Promised } from "./mutation.ts";
@@ -106,14 +105,8 @@ function faultsFor({ violates, nemesis }: Mutation): string {
 /** Runs `quorate-jepsen` against the server program with these options. */
 async function judge(program: string, options: readonly string[]): Promise<Results> {
   const command = join(root, "dist/checker/main.js");
-  const child = spawn(
-    process.execPath,
-    [command, "run", "--server", program, "--output", "json", ...options],
-    {
-      stdio: ["ignore", "pipe", "pipe"],
-    },
-  );
-  const [results, told] = await Promise.all([text(child.stdout), text(child.stderr)]);
+  const args = [command, "run", "--server", program, "--output", "json", ...options];
+  const { stdout: results, stderr: told } = await new TestProcess([process.execPath, ...args]).end();
   if (results !== "") return JSON.parse(results) as Results;
   // For example, the cluster never became ready.
   return { verdict: "unknown", reasons: [told.trim().split("\n").at(-1) ?? ""] };

@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { eventually } from "../../../eventually.ts";
 import { freePorts } from "../../../free-ports.ts";
+import { TestProcess } from "../../../test-process.ts";
 import { condaForge, type Needed } from "../programs.ts";
-import { Running } from "../running.ts";
 import type { Store } from "../store.ts";
 import { Api } from "./api.ts";
 
@@ -29,7 +29,7 @@ export class ControlPlane implements AsyncDisposable {
   readonly kubeconfig: string;
   /** The final output of each program that exited unexpectedly. */
   readonly ends: string[] = [];
-  readonly #running = new Map<string, Running>();
+  readonly #running = new Map<string, TestProcess>();
   #isEnding = false;
 
   private constructor(api: Api, kubeconfig: string) {
@@ -48,7 +48,7 @@ export class ControlPlane implements AsyncDisposable {
     writeFileSync(file("sa.pub"), publicKey.export({ format: "pem", type: "spki" }));
     writeFileSync(file("tokens.csv"), `${token},admin,1,"system:masters"`);
     const certificates = file("certificates");
-    const server = new Running(
+    const server = new TestProcess(
       [
         ...["kube-apiserver", `--etcd-servers=${store.urls.join(",")}`, "--etcd-compaction-interval=20s"],
         ...["--bind-address=127.0.0.1", "--advertise-address=127.0.0.1", `--secure-port=${port}`],
@@ -63,7 +63,7 @@ export class ControlPlane implements AsyncDisposable {
         ],
         `--service-account-key-file=${file("sa.pub")}`,
       ],
-      file("kube-apiserver.log"),
+      { logFile: file("kube-apiserver.log") },
     );
     try {
       const made = join(certificates, "apiserver.crt");
@@ -97,8 +97,8 @@ export class ControlPlane implements AsyncDisposable {
       );
       return plane;
     } catch (cause) {
-      await server.end("SIGKILL");
-      throw new Error(`Kubernetes does not start; the end of its log:\n${server.log.slice(-2_000)}`, {
+      await server.kill();
+      throw new Error(`Kubernetes does not start; the end of its log:\n${server.output.slice(-2_000)}`, {
         cause,
       });
     }
@@ -108,14 +108,13 @@ export class ControlPlane implements AsyncDisposable {
   #keep(program: string, flags: readonly string[], dir: string): void {
     const run = async (): Promise<void> => {
       while (!this.#isEnding) {
-        const running = new Running(
-          [program, `--cert-dir=${join(dir, program)}`, ...flags],
-          join(dir, `${program}.log`),
-        );
+        const running = new TestProcess([program, `--cert-dir=${join(dir, program)}`, ...flags], {
+          logFile: join(dir, `${program}.log`),
+        });
         this.#running.set(program, running);
-        await running.gone;
+        await running.ended;
         if (this.#isEnding) return;
-        this.ends.push(`${program}: ${running.log.trim().split("\n").at(-1)}`);
+        this.ends.push(`${program}: ${running.output.trim().split("\n").at(-1)}`);
         await sleep(1_000);
       }
     };
@@ -128,12 +127,12 @@ export class ControlPlane implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     this.#isEnding = true;
-    await Promise.all([...this.#running.values()].map((running) => running.end("SIGKILL")));
+    await Promise.all([...this.#running.values()].map((running) => running.kill()));
   }
 }
 
 /** Waits until a program has written a file, and returns its content. */
-async function eventuallyRead(path: string, program: Running): Promise<string> {
+async function eventuallyRead(path: string, program: TestProcess): Promise<string> {
   let text = "";
   await eventually(() => {
     if (!program.isRunning) throw new Error("it ended");

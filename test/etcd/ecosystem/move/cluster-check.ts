@@ -1,5 +1,4 @@
-import { once } from "node:events";
-import { spawnFollower } from "../../../bench/systems/follower.ts";
+import { TestProcess } from "../../../test-process.ts";
 import { type Checks, must } from "../checks.ts";
 import { checkBehaviours } from "../kubernetes/behaviours.ts";
 import type { ControlPlane } from "../kubernetes/control-plane.ts";
@@ -16,9 +15,9 @@ export function clusterCheck(checks: Checks, command: string | undefined): Clust
   return ({ kubeconfig }) =>
     checks.that(command, async () => {
       const env = { ...process.env, KUBECONFIG: kubeconfig };
-      const child = spawnFollower(["sh", "-c", command], { env, stdio: ["ignore", "inherit", "inherit"] });
-      await once(child, "exit");
-      must(child.exitCode === 0, `it exited with ${child.exitCode ?? child.signalCode}`);
+      const check = new TestProcess(["sh", "-c", command], { env, stdout: "inherit", stderr: "inherit" });
+      const { code, signal } = await check.ended;
+      must(code === 0, `it exited with ${code ?? signal}`);
       return undefined;
     });
 }

@@ -3,9 +3,9 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { eventually } from "../../../eventually.ts";
 import { freePorts } from "../../../free-ports.ts";
+import { TestProcess } from "../../../test-process.ts";
 import { EtcdProcess } from "../../etcd-process.ts";
 import { must } from "../checks.ts";
-import { Running } from "../running.ts";
 import { keys } from "./contents.ts";
 
 const run = promisify(execFile);
@@ -43,26 +43,24 @@ export async function returnToEtcd(dir: string, from: string, revision: number):
     ...member,
   ]);
   const urls = [`--listen-client-urls=http://${endpoint}`, `--advertise-client-urls=http://${endpoint}`];
-  const etcd = new Running(
-    ["etcd", ...member, ...urls, `--listen-peer-urls=${peerUrl}`],
-    join(dir, "back.log"),
-  );
+  const etcd = new TestProcess(["etcd", ...member, ...urls, `--listen-peer-urls=${peerUrl}`], {
+    logFile: join(dir, "back.log"),
+  });
   try {
     const isUp = async (): Promise<boolean> =>
       (await fetch(`http://${endpoint}/health`).catch(() => undefined))?.ok === true;
     await eventually(isUp, "the new etcd");
-    await using copy = new Running(
-      ["etcdctl", "--endpoints", from, "make-mirror", endpoint],
-      join(dir, "mirror.log"),
-    );
+    await using copy = new TestProcess(["etcdctl", "--endpoints", from, "make-mirror", endpoint], {
+      logFile: join(dir, "mirror.log"),
+    });
     const isComplete = async (): Promise<boolean> => {
-      must(copy.isRunning, `make-mirror has ended: ${copy.log}`);
+      must(copy.isRunning, `make-mirror has ended: ${copy.output}`);
       return (await keys(endpoint)).size === (await keys(from)).size;
     };
     await eventually(isComplete, "the copy into etcd", COPY_MS_MAX);
   } catch (error) {
-    await etcd.end("SIGKILL");
+    await etcd.kill();
     throw error;
   }
-  return { endpoint, [Symbol.asyncDispose]: () => etcd.end("SIGKILL") };
+  return { endpoint, [Symbol.asyncDispose]: () => etcd.kill() };
 }

@@ -1,7 +1,7 @@
 import { chownSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { eventually } from "../../../eventually.ts";
-import { Running } from "../running.ts";
+import { TestProcess } from "../../../test-process.ts";
 import { configurationOf, type MemberPorts } from "./configuration.ts";
 
 /** PostgreSQL refuses to run as root. */
@@ -21,7 +21,7 @@ export class Member {
   readonly ports: MemberPorts;
   readonly configurationFile: string;
   readonly #dir: string;
-  #patroni: Running | undefined;
+  #patroni: TestProcess | undefined;
 
   constructor(parent: string, name: string, ports: MemberPorts, stores: readonly string[]) {
     this.name = name;
@@ -35,18 +35,21 @@ export class Member {
   }
 
   get log(): string {
-    return this.#patroni?.log ?? "";
+    return this.#patroni?.output ?? "";
   }
 
   start(): void {
     const env = { ...process.env, HOME: this.#dir };
     const options = { ...nobody, cwd: this.#dir, env };
-    this.#patroni = new Running(["patroni", this.configurationFile], `${this.#dir}.log`, options);
+    this.#patroni = new TestProcess(["patroni", this.configurationFile], {
+      ...options,
+      logFile: `${this.#dir}.log`,
+    });
   }
 
   /** Kills Patroni and PostgreSQL together, as a machine failure would. */
   async kill(): Promise<void> {
-    const gone = this.#patroni?.end("SIGKILL");
+    const gone = this.#patroni?.kill();
     this.killServer();
     await gone;
     await eventually(() => this.#server() === undefined, `PostgreSQL of ${this.name} to end`);

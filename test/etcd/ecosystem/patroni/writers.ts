@@ -1,7 +1,7 @@
-import { spawn } from "node:child_process";
-import { createInterface } from "node:readline";
+import { addAbortListener } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { eventually } from "../../../eventually.ts";
+import { TestProcess } from "../../../test-process.ts";
 import { environment } from "./configuration.ts";
 import type { Member } from "./member.ts";
 
@@ -84,14 +84,14 @@ export class Writers {
 
   /** Writes rows over one connection until it fails. */
   async #connection({ name, ports }: Member): Promise<void> {
-    const psql = spawn("psql", ["-h", "127.0.0.1", "-p", String(ports.postgres), "-XqtA"], {
+    const command = ["psql", "-h", "127.0.0.1", "-p", String(ports.postgres), "-XqtA"];
+    await using psql = new TestProcess(command, {
       env: environment,
-      stdio: ["pipe", "pipe", "ignore"],
-      signal: this.#ending.signal,
-      killSignal: "SIGKILL",
+      stdin: "pipe",
+      stdout: "pipe",
+      stderr: "ignore",
     });
-    psql.on("error", () => undefined);
-    psql.stdin.on("error", () => undefined);
+    using _ = addAbortListener(this.#ending.signal, () => psql.signal("SIGKILL"));
     let row = 0;
     let sentMs = 0;
     let before = 0;
@@ -100,10 +100,10 @@ export class Writers {
       sentMs = performance.now();
       before = Math.max(0, ...this.#primaries.keys());
       const timeline = "left(pg_walfile_name(pg_current_wal_insert_lsn()), 8)";
-      psql.stdin.write(`INSERT INTO rows VALUES (${row}) RETURNING ${timeline};\n\\echo answered\n`);
+      psql.child.stdin?.write(`INSERT INTO rows VALUES (${row}) RETURNING ${timeline};\n\\echo answered\n`);
     };
     send();
-    for await (const line of createInterface(psql.stdout)) {
+    for await (const line of psql.lines()) {
       if (line === "answered") {
         await sleep(PAUSE_MS);
         send();
