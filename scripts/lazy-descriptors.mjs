@@ -1,4 +1,4 @@
-// The one plugin of the bundler that changes code. CONTRIBUTING.md says when that is justified.
+// The one plugin of the bundler that changes code. Such a plugin must save a tenth of a program's start.
 import * as proto from "#proto";
 import * as etcd from "#proto/etcd";
 
