@@ -47,10 +47,7 @@ export interface MemoryNode {
   stop(): Promise<void>;
 }
 
-/**
- * Starts the server's node and client services, with no port for peers or HTTP. They come from the compiled
- * files, which load several times faster than the sources.
- */
+/** Starts the server's node and client services, with no port for peers or HTTP. */
 export async function startMemoryNode(historyId: string): Promise<MemoryNode> {
   const folder = await makeFolder();
   const directory = openDataDirectory(join(folder, "n1"));

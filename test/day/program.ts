@@ -1,4 +1,4 @@
-// A sample application that uses every recipe: node program.js ENDPOINTS NAME TTL_MS. Exits on SIGTERM.
+// A sample application that uses every recipe: node program.ts ENDPOINTS NAME TTL_MS. Exits on SIGTERM.
 import { setTimeout as pause } from "node:timers/promises";
 import { connect, type Quorate, QuorateError, type QuorateErrorCode } from "#sdk";
 import { PACE_MS, type Recipe, type RecipeContext, type Success } from "./recipe-context.ts";

@@ -18,10 +18,9 @@ function filesBelow(folder: string): string[] {
 
 const isPage = (path: string): boolean => path.endsWith(".md");
 const documents = filesBelow("docs").filter(isPage);
-/** Matches the copies that packing writes, and the records of earlier releases. */
-const copies =
-  /^(?:packages|test-results|test\/promises\/released)\/|^(?:cli|jepsen-style|proto|sdk|sdk\/testing|server)\/(?:README|CHANGELOG)\.md$/;
-const files = filesBelow(".").filter((file) => !copies.test(file));
+/** Matches the results of tests, and the records of earlier releases. */
+const records = /^(?:test-results|test\/promises\/released)\//;
+const files = filesBelow(".").filter((file) => !records.test(file));
 const pages = files.filter(isPage);
 const sources = files.filter((file) => !isPage(file) && !file.endsWith(".test.ts"));
 

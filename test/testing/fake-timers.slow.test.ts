@@ -7,7 +7,7 @@ afterEach(() => {
 });
 
 it("the client works when the application's tests use fake timers", async () => {
-  // The servers of this package keep their real timers.
+  // The servers of `quorate/testing` keep their real timers.
   await using cluster = await startCluster();
   await using client = await connect(cluster.endpoints);
   vi.useFakeTimers();

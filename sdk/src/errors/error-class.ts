@@ -57,7 +57,7 @@ export function withUnknownOutcome(cause: unknown): unknown {
 export class OwnershipLost extends QuorateError {}
 
 /**
- * Makes `instanceof` accept the objects of another copy of the SDK, such as its CommonJS build. `name`
+ * Makes `instanceof` accept the objects of another copy of the SDK, such as a dependency's own. `name`
  * identifies `Class` in every copy. `isOwn` tells the SDK's class from an application's subclass, which
  * inherits the check but must match only its own instances.
  */

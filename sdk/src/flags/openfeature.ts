@@ -1,4 +1,4 @@
-// The entry point of `@quorate/sdk/openfeature`. Only applications that import it need the OpenFeature
+// The entry point of `quorate/openfeature`. Only applications that import it need the OpenFeature
 // packages.
 export { type FlagDefinition, type FlagDefinitions, flagSchemas, type Json } from "./flag-definitions.ts";
 export { QuorateProvider } from "./provider.ts";

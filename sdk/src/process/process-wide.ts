@@ -1,6 +1,6 @@
 /**
- * Returns a value that all copies of the SDK in this process share, such as its ES modules and its CommonJS
- * build. The copies may be of different versions, so a value whose type changes needs a new name.
+ * Returns a value that all copies of the SDK in this process share, such as those of `quorate` and
+ * `@quorate/sdk`. They may be of different versions, so a value whose type changes needs a new name.
  */
 export function processWide<Value extends object>(name: string, initial: Value): Value {
   const key = Symbol.for(`quorate.${name}`);

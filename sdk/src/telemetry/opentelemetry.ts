@@ -1,2 +1,2 @@
-// The entry point of "@quorate/sdk/opentelemetry". No other entry point needs @opentelemetry/api.
+// The entry point of `quorate/opentelemetry`. No other entry point needs @opentelemetry/api.
 export { instrument } from "./instrument.ts";

@@ -1,4 +1,4 @@
-// The clients of one role, on the SDK of any release: node clients.js SETTINGS_JSON. SIGUSR2 starts a burst.
+// The clients of one role, on the SDK of any release: node clients.ts SETTINGS_JSON. SIGUSR2 starts a burst.
 import { once } from "node:events";
 import { setTimeout as pause } from "node:timers/promises";
 import type { Quorate } from "#sdk";

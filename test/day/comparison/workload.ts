@@ -10,7 +10,7 @@ export const PREFIX = "/day";
 /** The key that is written to check that every watch still delivers. */
 export const MARKER = `${PREFIX}/marker`;
 
-/** The argument of clients.js. */
+/** The argument of clients.ts. */
 export interface ClientSettings {
   readonly role: Role;
   readonly checkout: string;
@@ -20,7 +20,7 @@ export interface ClientSettings {
   readonly ttlMs: number;
 }
 
-/** A message from clients.js. */
+/** A message from clients.ts. */
 export type ClientReport =
   | { readonly kind: "marker"; readonly revision: number }
   | { readonly kind: "successful calls" }

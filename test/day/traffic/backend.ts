@@ -1,4 +1,4 @@
-// An HTTP and gRPC server that registers itself: node backend.js ENDPOINTS TTL_MS [late].
+// An HTTP and gRPC server that registers itself: node backend.ts ENDPOINTS TTL_MS [late].
 import { once } from "node:events";
 import { createServer } from "node:http";
 import { promisify } from "node:util";

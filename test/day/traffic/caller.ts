@@ -1,4 +1,4 @@
-// Calls the backends, and can start during an outage: node caller.js ENDPOINTS DIRECTORY.
+// Calls the backends, and can start during an outage: node caller.ts ENDPOINTS DIRECTORY.
 import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
 import { Client, credentials, experimental } from "@grpc/grpc-js";

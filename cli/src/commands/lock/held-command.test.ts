@@ -13,7 +13,6 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
-/** Use the compiled file, because Node.js runs it directly. */
 const guardian = new URL("./guardian-process.ts", import.meta.url);
 const runHeldCommand = (held: HeldCommand): Promise<HeldOutcome> => run(held, guardian);
 
