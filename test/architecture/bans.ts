@@ -59,7 +59,7 @@ export function banViolations(file: SourceFile): Violation[] {
 type Problem = Omit<Violation, "path">;
 
 function mayNotSpawn(path: string): boolean {
-  return path.startsWith("test/") && path !== "test/test-process.ts" && !path.startsWith("test/packages/");
+  return path.startsWith("test/") && path !== "test/test-process.ts";
 }
 
 function spawnProblems(code: readonly Token[], { kind, text, line }: Token, at: number): Problem[] {

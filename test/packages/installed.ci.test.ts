@@ -1,5 +1,4 @@
-import { execFile, spawn } from "node:child_process";
-import { once } from "node:events";
+import { execFile } from "node:child_process";
 import { mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
@@ -7,7 +6,6 @@ import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { root } from "../cli/cli-run.ts";
 import { LocalCluster } from "../cluster/local-cluster.ts";
-import { eventually } from "../eventually.ts";
 import { previousRelease, unpack } from "../promises/released.ts";
 import { expectCommandsToWork, HANG_MS } from "../readme/commands.ts";
 import {
@@ -18,6 +16,7 @@ import {
   writeExample,
 } from "../readme/examples.ts";
 import { readmeExample } from "../readme/readme-example.ts";
+import { TestProcess } from "../test-process.ts";
 import { loaders } from "./loaders.ts";
 import { installQuorate } from "./quorate-package.ts";
 
@@ -59,23 +58,18 @@ it("README's cluster starts in a project, and its commands work there", async ()
     (folder) => !folder.endsWith("node_modules/.bin"),
   );
   const env = { ...process.env, PATH: folders?.join(delimiter), npm_config_offline: "true" };
-  const dev = spawn("npx", ["quorate", "dev", "--port", "0"], { cwd: project, env, detached: true });
-  const closed = once(dev, "close");
+  const dev = new TestProcess(["npx", "quorate", "dev", "--port", "0"], {
+    cwd: project,
+    env,
+    detached: true,
+  });
   onTestFinished(async () => {
     // Like Ctrl-C, this reaches npx and the command that it started.
-    if (dev.pid !== undefined && dev.exitCode === null) process.kill(-dev.pid, "SIGINT");
-    await closed;
+    if (dev.isRunning) process.kill(-dev.pid, "SIGINT");
+    await dev.ended;
   });
-  let printed = "";
-  for (const stream of [dev.stdout, dev.stderr]) {
-    stream.setEncoding("utf8").on("data", (text) => {
-      printed += text;
-    });
-  }
-  const ready = /^ready: (\S+).*\n/m;
-  await eventually(() => ready.test(printed) || dev.exitCode !== null, "the cluster");
-  expect(printed).toMatch(ready);
-  await expectCommandsToWork(readme, project, { ...env, QUORATE_ENDPOINTS: ready.exec(printed)?.[1] });
+  const [, endpoint] = await dev.prints(/^ready: (\S+).*\n/m);
+  await expectCommandsToWork(readme, project, { ...env, QUORATE_ENDPOINTS: endpoint });
 });
 
 it("the SDK's build never calls import(), which Jest rejects", () => {

@@ -1,5 +1,4 @@
-import { type ChildProcess, execFile, spawn } from "node:child_process";
-import { once } from "node:events";
+import { execFile } from "node:child_process";
 import {
   existsSync,
   mkdirSync,
@@ -13,6 +12,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { TestProcess } from "../test-process.ts";
 import { commonJsResults, runAsCommonJs } from "./commonjs.ts";
 import { installQuorate } from "./quorate-package.ts";
 import { typeErrors } from "./type-check.ts";
@@ -112,44 +112,26 @@ describe("the package quorate", () => {
   it("without SQLite, an in-memory server warns that it persists nothing, and serves a lock", async () => {
     const temporary = join(folder, "temporary");
     mkdirSync(temporary);
-    const cluster = spawn(process.execPath, [command, "dev", "--memory", "--port", "0"], {
+    await using cluster = new TestProcess([process.execPath, command, "dev", "--memory", "--port", "0"], {
       cwd: folder,
       env: { ...process.env, TMPDIR: temporary },
-      stdio: ["ignore", "pipe", "inherit"],
     });
-    try {
-      const printed = await untilReady(cluster);
-      expect(printed).toContain("nothing is kept");
-      const env = { ...process.env, QUORATE_ENDPOINTS: /^ready: (\S+)/m.exec(printed)?.[1] };
-      const program = `connect(process.env.QUORATE_ENDPOINTS).then(async (quorate) => {
+    const [, endpoint] = await cluster.prints(/^ready: (\S+).*\n/m);
+    expect(cluster.stdout).toContain("nothing is kept");
+    const env = { ...process.env, QUORATE_ENDPOINTS: endpoint };
+    const program = `connect(process.env.QUORATE_ENDPOINTS).then(async (quorate) => {
         const lock = await quorate.lock("/locks/a");
         await quorate.put("/a", "1", { fence: lock });
         await lock.release();
         await quorate.close();
       });`;
-      writeFileSync(join(folder, "main.mjs"), `import { connect } from "quorate";\n${program}`);
-      writeFileSync(join(folder, "main.cjs"), `const { connect } = require("quorate");\n${program}`);
-      for (const file of ["main.mjs", "main.cjs"]) await run(process.execPath, [file], { cwd: folder, env });
-      const { stdout } = await run(process.execPath, [command, "get", "/a", "--output", "json"], { env });
-      expect(JSON.parse(stdout)).toMatchObject({ value: "1", version: 2 });
-    } finally {
-      const ended = once(cluster, "exit");
-      cluster.kill("SIGINT");
-      expect(await ended).toEqual([0, null]);
-    }
+    writeFileSync(join(folder, "main.mjs"), `import { connect } from "quorate";\n${program}`);
+    writeFileSync(join(folder, "main.cjs"), `const { connect } = require("quorate");\n${program}`);
+    for (const file of ["main.mjs", "main.cjs"]) await run(process.execPath, [file], { cwd: folder, env });
+    const { stdout } = await run(process.execPath, [command, "get", "/a", "--output", "json"], { env });
+    expect(JSON.parse(stdout)).toMatchObject({ value: "1", version: 2 });
+    expect((await cluster.end("SIGINT")).code).toBe(0);
     const left = [...readdirSync(folder), ...readdirSync(temporary)];
     expect(left.filter((name) => /^\.quorate|^quorate-memory/.test(name))).toEqual([]);
   });
 });
-
-/** The output of `quorate dev` until it is ready. Keep reading afterwards, or it exits on a closed pipe. */
-function untilReady(cluster: ChildProcess): Promise<string> {
-  return new Promise((resolve, reject) => {
-    let printed = "";
-    cluster.stdout?.setEncoding("utf8").on("data", (text: string) => {
-      printed += text;
-      if (/^ready: .*\n/m.test(printed)) resolve(printed);
-    });
-    cluster.once("exit", () => reject(new Error(`no cluster came up: ${printed}`)));
-  });
-}

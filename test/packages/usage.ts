@@ -1,10 +1,10 @@
-import { execFile, spawn } from "node:child_process";
-import { once } from "node:events";
+import { execFile } from "node:child_process";
 import { mkdtempSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { root } from "../cli/cli-run.ts";
 import { readmeExample } from "../readme/readme-example.ts";
+import { TestProcess } from "../test-process.ts";
 import type { Runtime } from "./runtimes.ts";
 
 const run = promisify(execFile);
@@ -61,21 +61,11 @@ export async function withProgram(
   ready: RegExp,
   work: (address: string) => Promise<void>,
 ): Promise<void> {
-  const child = spawn(file, args, { ...options, stdio: ["ignore", "pipe", "inherit"] });
+  await using program = new TestProcess([file, ...args], options);
   try {
-    let printed = "";
-    for await (const text of child.stdout.setEncoding("utf8").iterator({ destroyOnReturn: false })) {
-      printed += text;
-      if (ready.test(printed)) break;
-    }
-    // The program would stop if its output were closed.
-    child.stdout.resume();
-    const address = ready.exec(printed)?.[1];
-    if (address === undefined) throw new Error(`${file} did not come up: ${printed}`);
+    const [, address = ""] = await program.prints(ready);
     await work(address);
   } finally {
-    const ended = child.exitCode === null ? once(child, "exit") : undefined;
-    child.kill("SIGINT");
-    await ended;
+    await program.end("SIGINT");
   }
 }
