@@ -11,7 +11,7 @@ RUN npm ci --ignore-scripts --no-audit --no-fund
 COPY deploy/container/copy-sqlite deploy/container/
 RUN deploy/container/copy-sqlite /out/node_modules
 COPY . .
-RUN node scripts/prepare.mjs && cp --parents -r package.json LICENSE dist/cli dist/server docs/runbooks /out/
+RUN node scripts/prepare.mjs && cp --parents -r LICENSE dist/cli dist/server docs/runbooks /out/
 
 FROM docker.io/library/node:${NODE_VERSION}-bookworm-slim
 LABEL org.opencontainers.image.title="Quorate" \

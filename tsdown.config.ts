@@ -94,7 +94,7 @@ const checker: UserConfig = {
   ),
   outDir: "dist/checker",
   deps: { neverBundle: ["#sdk"], onlyBundle: false },
-  plugins: [notices("index")],
+  plugins: [notices("index"), manifest("module")],
   outputOptions: { paths: { "#sdk": "../sdk/index.js" }, comments: { jsdoc: false } },
 };
 

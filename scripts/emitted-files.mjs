@@ -3,6 +3,7 @@ import { readFileSync } from "node:fs";
 
 const read = (path) => readFileSync(new URL(`../${path}`, import.meta.url), "utf8");
 const json = (value) => `${JSON.stringify(value, null, 2)}\n`;
+const root = JSON.parse(read("package.json"));
 
 /** Emits files, which `files` returns as an object that maps their names to their contents. */
 function emitting(files) {
@@ -15,14 +16,13 @@ function emitting(files) {
   };
 }
 
-/** Declares the module format of a folder. */
+/** Declares the version and the module format of a folder. */
 export function manifest(type) {
-  return emitting(() => ({ "package.json": json({ type }) }));
+  return emitting(() => ({ "package.json": json({ version: root.version, type }) }));
 }
 
 /** Makes the SDK's folder the package `@quorate/sdk`, with these entry points and no native code. */
 export function sdkPackage(entries) {
-  const root = JSON.parse(read("package.json"));
   const shared = ["version", "license", "repository", "engines", "publishConfig", "dependencies"];
   const fields = [...shared, "peerDependencies", "peerDependenciesMeta"].map((name) => [name, root[name]]);
   const exports = entries.map((name) => [name === "index" ? "." : `./${name}`, `./${name}.js`]);

@@ -29,14 +29,13 @@ it("the thread refuses a process of another version before it opens a file", asy
 it("a node starts no thread of another version, says to restart it, and keeps serving", async () => {
   const installed = temporaryFolder();
   cpSync(bundle, join(installed, "dist/server"), { recursive: true });
-  cpSync(join(bundle, "../../package.json"), join(installed, "package.json"));
   symlinkSync(join(bundle, "../../node_modules"), join(installed, "node_modules"));
   await using cluster = await LocalCluster.start({
     nodes: 1,
     program: join(installed, "dist/server/main.js"),
   });
   await using client = await cluster.connect({ session: false });
-  writeFileSync(join(installed, "package.json"), '{ "version": "0.5.0" }');
+  writeFileSync(join(installed, "dist/server/package.json"), '{ "version": "0.5.0" }');
   const marker = join(installed, "started");
   const worker = `process.getBuiltinModule("fs").writeFileSync(${JSON.stringify(marker)}, ""); throw 1;`;
   writeFileSync(join(installed, "dist/server/state-worker.js"), worker);

@@ -31,9 +31,11 @@ async function tryLocks(client: Quorate): Promise<void> {
   await eventuallyPasses(async () => assert.deepEqual(await collect(client.walk("/new")), []));
 }
 
-/** Throws a command's failure, unless `doctor` has only warned of the unfinished upgrade. */
+/** Throws a command's failure, unless `doctor` has only warned of the unfinished upgrade, which also keeps it from searching the store. */
 function unlessAboutLevels(error: unknown): void {
-  if (!/older feature level.*: 0 errors, 1 warning\n/s.test(Object(error).stdout ?? "")) throw error;
+  const stdout = String(Object(error).stdout);
+  const warnings = /could not be checked: .*ListNames/i.test(stdout) ? "2 warnings" : "1 warning";
+  if (!stdout.includes("older feature level") || !stdout.includes(`: 0 errors, ${warnings}\n`)) throw error;
 }
 
 /**
