@@ -45,7 +45,10 @@ const entryPoints = new Map<string, unknown>();
 for (const path of Object.keys(exports)) {
   const name = path.replace(".", "quorate");
   const isLoadable = keyword === "import" || path !== "./checker" || process.features.require_module;
-  if (isLoadable) entryPoints.set(name, tracker.track(await loadInProject(name)));
+  if (!isLoadable) continue;
+  // Node.js adds these two names to a CommonJS module that is imported.
+  const { default: _, "module.exports": __, ...named } = await loadInProject(name);
+  entryPoints.set(name, tracker.track(named));
 }
 
 const load = async <Exports>(name: string): Promise<Exports> => entryPoints.get(name) ?? loadInProject(name);
