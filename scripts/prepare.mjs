@@ -3,7 +3,16 @@
 // It is plain JavaScript without dependencies, because it runs before there are any, and on any Node.js.
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { constants, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  constants,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 
@@ -21,6 +30,7 @@ requireNode();
 // npm runs `prepare` itself, after it has installed the dependencies.
 if (event !== "prepare" && !isInstalled()) install();
 build(process.argv.includes("--types") ? ["code", "types"] : ["code"]);
+if (process.platform !== "win32") linkCommands();
 
 function requireNode() {
   const oldest = Number(readJson("package.json").engines.node.replace(">=", ""));
@@ -69,6 +79,16 @@ function build(parts) {
   ]);
   mkdirSync("dist", { recursive: true });
   for (const part of outdated) writeFileSync(stampOf(part), "");
+}
+
+/** Puts the commands into node_modules/.bin, as an installation would. */
+function linkCommands() {
+  for (const [name, file] of Object.entries(readJson("package.json").bin)) {
+    const link = `node_modules/.bin/${name}`;
+    if (existsSync(link)) continue;
+    rmSync(link, { force: true });
+    symlinkSync(`../../${file}`, link);
+  }
 }
 
 /** Hashes the names and contents of files, apart from tests. */

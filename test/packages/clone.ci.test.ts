@@ -52,7 +52,8 @@ it("the server and the command line run from their sources", async () => {
 it("a clone is built again exactly if a source has changed, or the last build has failed", async () => {
   // This bundler only counts its runs, and fails on request.
   const bundler = `import * as fs from "node:fs"; fs.appendFileSync("runs", "x"); process.exit(+fs.existsSync("broken"));`;
-  mkdirSync(join(clone, "node_modules/tsdown/dist"), { recursive: true });
+  for (const folder of [".bin", "tsdown/dist"])
+    mkdirSync(join(clone, "node_modules", folder), { recursive: true });
   writeFileSync(join(clone, "node_modules/tsdown/dist/run.mjs"), bundler);
   const env = { ...process.env, npm_lifecycle_event: "prepare" };
   const runsAfterPreparing = async (...flags: string[]): Promise<number> => {

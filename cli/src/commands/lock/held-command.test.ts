@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -71,6 +71,8 @@ describe("a command run under a lock", () => {
 
   it("asks for a restart if the guardian's program is no longer installed", async () => {
     const removed = pathToFileURL(join(directory, "removed.js"));
+    // Node.js exits in the same way if the file is missing, but then prints a stack trace into the tests' output.
+    writeFileSync(removed, "process.exit(1);");
     await expect(run({ ...base, command: ["true"] }, removed)).rejects.toThrow(
       /^true: its supervisor process could not start.*restart/,
     );
