@@ -42,7 +42,7 @@ export class ConfigReader<Of extends Schemas> {
   readonly #schemas: Of;
   /** With these two, a document is parsed and validated only when it was written. */
   readonly #parsed = new WeakMap<ConfigEntry, StoredDocument>();
-  readonly #validated = new WeakMap<StoredDocument, unknown>();
+  readonly #validated = new Map<string, { readonly source: unknown; readonly document: unknown }>();
   /** The values that stand in for the documents that a new history lacks. */
   #kept: Values = new Map();
   #current: ReadState<Of> | undefined;
@@ -133,13 +133,15 @@ export class ConfigReader<Of extends Schemas> {
     const isEmptyNewHistory = this.#kept.size > 0 && stored.documents.size === 0;
     if (isEmptyNewHistory) return;
     const values = new Map([...this.#kept, ...valuesAfter(stored)]);
+    const sourceOf = (name: string): unknown => stored.documents.get(name) ?? this.#kept.get(name);
     const known = new Map<string, unknown>();
-    for (const [name, each] of stored.documents) {
-      if (this.#validated.has(each)) known.set(name, this.#validated.get(each));
+    for (const [name, { source, document }] of this.#validated) {
+      if (source === sourceOf(name)) known.set(name, document);
     }
     const { documents, issues } = await validated(this.#schemas, values, stored.issues, known);
     if (issues === undefined) {
-      for (const [name, each] of stored.documents) this.#validated.set(each, documents[name]);
+      for (const [name, document] of Object.entries(documents))
+        this.#validated.set(name, { source: sourceOf(name), document });
       this.#acceptValid(stored, { documents, revision: stored.revision, history, values });
       return;
     }

@@ -68,6 +68,19 @@ describe("a configuration", () => {
     expect(reader.documents.database).toBe(database);
   });
 
+  it("keeps the object of a default until its document is written", async () => {
+    const client = await open();
+    const config = await client.config("/c", {
+      a: v.optional(v.number()),
+      pool: v.optional(v.any(), () => ({})),
+    });
+    const { pool } = config.documents;
+    await config.publish({ a: 1 });
+    expect(config.documents.pool).toBe(pool);
+    await config.publish({ pool: 2 });
+    expect(config.documents.pool).toBe(2);
+  });
+
   it("validates a document again that was written with the same value", async () => {
     const client = await open();
     await client.put("/c/file", '"secret.txt"');
