@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { NEWEST_LEVEL, OLDEST_LEVEL } from "#common/feature-levels";
 import type { Member } from "#sdk";
 import { featureLevelOf } from "./feature-level.ts";
 
@@ -32,5 +33,12 @@ it("includes voters but not learners that have not joined yet in the feature lev
   expect(featureLevelOf([member("n1", 7), member("n2", 0, true)])).toMatchObject({
     level: 7,
     heldBackBy: [],
+  });
+});
+
+it("reports at least the oldest level once a member of this release runs", () => {
+  expect(featureLevelOf([member("n1", NEWEST_LEVEL), member("n2", 14)])).toMatchObject({
+    level: OLDEST_LEVEL,
+    heldBackBy: ["n2"],
   });
 });
