@@ -76,8 +76,17 @@ const sdk: UserConfig = {
   // An application's bundler may turn this file into an ES module.
   define: { "import.meta.filename": 'typeof __filename === "string" ? __filename : ""' },
   sourcemap: true,
-  // V8 keeps the source in memory, and editors read the declarations.
-  outputOptions: { ...commonJs, keepNames: true, comments: { jsdoc: false }, sourcemapExcludeSources: true },
+  outputOptions: {
+    ...commonJs,
+    // Otherwise a transpiled `import * as sdk` makes a copy, and a test's spy misses the application's calls.
+    esModule: true,
+    keepNames: true,
+    // V8 keeps the source in memory, and editors read the declarations.
+    comments: { jsdoc: false },
+    sourcemapExcludeSources: true,
+    // The folder is also shipped alone, so no path may lead out of it.
+    sourcemapPathTransform: (path) => path.replace(/^(?:\.\.[\\/])+/, ""),
+  },
 };
 
 /** The checker loads the SDK's build, so that a user's workload gets the classes that it imports. */

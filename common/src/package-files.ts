@@ -11,7 +11,7 @@ export const programs = {
   "server/repair": "server/src/repair/index.ts",
   "server/state-worker": "server/src/storage/state/state-worker.ts",
   "server/config-check-worker": "server/src/api/console/config-check-worker.ts",
-  "server/follow-parent": "common/src/launcher/follow-parent.cts",
+  "server/follow-parent": "common/src/launcher/follow-parent.cjs",
   "checker/main": "jepsen-style/src/main.ts",
   "checker/check-worker": "jepsen-style/src/checks/check-worker.ts",
   "checker/clients-main": "jepsen-style/src/clients/clients-main.ts",

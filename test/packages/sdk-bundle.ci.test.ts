@@ -29,7 +29,13 @@ it.each(entryPoints)("the bundle of %s exports the names of its source", async (
       await outputOf(`import("${specifier}").then((all) => console.log(JSON.stringify(Object.keys(all))))`),
     );
   const [bundled, source] = await Promise.all([name, name.replace("quorate", "#sdk")].map(namesOf));
-  expect(bundled.filter((each) => each !== "default" && each !== "module.exports")).toEqual(source);
+  expect(bundled.filter((each) => !["default", "module.exports", "__esModule"].includes(each))).toEqual(
+    source,
+  );
+});
+
+it.each(entryPoints)("a transpiler does not copy %s, so a test can spy on it", async (name) => {
+  expect(await outputOf(`process.stdout.write(String(require("${name}").__esModule))`)).toBe("true");
 });
 
 it.each(["await import", "require"])("a stack trace names the function and its source: %s", async (load) => {
@@ -39,7 +45,7 @@ it.each(["await import", "require"])("a stack trace names the function and its s
   })()`;
   expect(await outputOf(program)).toMatch(/at connect \(/);
   expect(await outputOf(program, "--enable-source-maps")).toMatch(
-    /at connect \(.*src.client.connect\.ts:\d+/,
+    /at connect \(.*dist.sdk.sdk.src.client.connect\.ts:\d+/,
   );
 });
 
