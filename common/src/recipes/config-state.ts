@@ -34,16 +34,8 @@ export interface StoredSchema {
   readonly modRevision: number;
 }
 
-/**
- * Reads the entries of the subtree, and ignores those that are neither documents nor versions. A reader that
- * passes the same `parsed` for each state parses only the documents that were written, and gets the same objects
- * for the others.
- */
-export function readStoredState(
-  paths: Readonly<ConfigPaths>,
-  entries: readonly ConfigEntry[],
-  parsed = new WeakMap<ConfigEntry, StoredDocument>(),
-): StoredState {
+/** Reads the entries of the subtree, and ignores those that are neither documents nor versions. */
+export function readStoredState(paths: Readonly<ConfigPaths>, entries: readonly ConfigEntry[]): StoredState {
   const documents = new Map<string, StoredDocument>();
   const issues: SchemaIssue[] = [];
   let revision = 0;
@@ -53,12 +45,7 @@ export function readStoredState(
     if (path === paths.schema) schema = { text: entry.text(), modRevision };
     const name = paths.documentAt(path);
     if (name === undefined) continue;
-    try {
-      if (!parsed.has(entry)) parsed.set(entry, { value: entry.json(), modRevision });
-    } catch (error) {
-      issues.push({ document: name, path: [], message: String(error) });
-    }
-    documents.set(name, parsed.get(entry) ?? { value: undefined, modRevision });
+    documents.set(name, { value: jsonOf(name, entry, issues), modRevision });
     revision = Math.max(revision, modRevision);
   }
   const versions = new StoredVersions(paths, entries);
@@ -69,6 +56,15 @@ export function readStoredState(
   );
   const { timeMs, user = "" } = entries.find(({ modRevision }) => modRevision === revision) ?? {};
   return { revision, lastChange: { timeMs, user }, documents, issues, textKeys, versions, schema };
+}
+
+function jsonOf(document: string, entry: ConfigEntry, issues: SchemaIssue[]): unknown {
+  try {
+    return entry.json();
+  } catch (error) {
+    issues.push({ document, path: [], message: String(error) });
+    return undefined;
+  }
 }
 
 /**

@@ -36,7 +36,7 @@ export const copyMutations: readonly Mutation[] = [
     edits: [
       {
         file: "sdk/src/recipes/config/config-reader.ts",
-        find: "validated(this.#schemas, values, stored.issues, known)",
+        find: "validated(this.#schemas, values, stored.issues)",
         replace: "validated(this.#schemas, values)",
       },
     ],

@@ -1,13 +1,7 @@
 import diff from "microdiff";
 import { valuesAfter } from "#common/recipes/config-publication";
-import {
-  keptValues,
-  readStoredState,
-  type StoredDocument,
-  type StoredState,
-  type Values,
-} from "#common/recipes/config-state";
-import { type ConfigEntry, ConfigPaths } from "#common/recipes/configurations";
+import { keptValues, readStoredState, type StoredState, type Values } from "#common/recipes/config-state";
+import { ConfigPaths } from "#common/recipes/configurations";
 import type { ReaderSnapshot } from "#common/recipes/reader-snapshots";
 import { HistoryChanged, Internal, InvalidDocument } from "../../errors/quorate-error.ts";
 import { onAbort } from "../../process/abort-listeners.ts";
@@ -40,9 +34,6 @@ export class ConfigReader<Of extends Schemas> {
   readonly #path: string;
   readonly #paths: ConfigPaths;
   readonly #schemas: Of;
-  /** With these two, a document is parsed and validated only when it was written. */
-  readonly #parsed = new WeakMap<ConfigEntry, StoredDocument>();
-  readonly #validated = new Map<string, { readonly source: unknown; readonly document: unknown }>();
   /** The values that stand in for the documents that a new history lacks. */
   #kept: Values = new Map();
   #current: ReadState<Of> | undefined;
@@ -101,7 +92,7 @@ export class ConfigReader<Of extends Schemas> {
     };
   }
 
-  /** Parsed anew, so that it shares nothing with the documents that the application has. */
+  /** Parsed anew each time, so that what an application modifies in one state does not reach another. */
   get stored(): StoredState {
     return readStoredState(this.#paths, this.#cache.entries());
   }
@@ -121,8 +112,7 @@ export class ConfigReader<Of extends Schemas> {
   async #readStates(): Promise<void> {
     while (this.#behind && !this.#cache.signal.aborted) {
       this.#behind = false;
-      const stored = readStoredState(this.#paths, this.#cache.entries(), this.#parsed);
-      await doneOrAborted(this.#readState(stored, this.#cache.history), this.#cache.signal);
+      await doneOrAborted(this.#readState(this.stored, this.#cache.history), this.#cache.signal);
     }
     this.#catchingUp = undefined;
   }
@@ -133,15 +123,8 @@ export class ConfigReader<Of extends Schemas> {
     const isEmptyNewHistory = this.#kept.size > 0 && stored.documents.size === 0;
     if (isEmptyNewHistory) return;
     const values = new Map([...this.#kept, ...valuesAfter(stored)]);
-    const sourceOf = (name: string): unknown => stored.documents.get(name) ?? this.#kept.get(name);
-    const known = new Map<string, unknown>();
-    for (const [name, { source, document }] of this.#validated) {
-      if (source === sourceOf(name)) known.set(name, document);
-    }
-    const { documents, issues } = await validated(this.#schemas, values, stored.issues, known);
+    const { documents, issues } = await validated(this.#schemas, values, stored.issues);
     if (issues === undefined) {
-      for (const [name, document] of Object.entries(documents))
-        this.#validated.set(name, { source: sourceOf(name), document });
       this.#acceptValid(stored, { documents, revision: stored.revision, history, values });
       return;
     }

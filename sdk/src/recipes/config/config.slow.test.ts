@@ -49,50 +49,16 @@ async function published() {
 }
 
 describe("a configuration", () => {
-  it("costs a reader one parsing and one validation for a change of one document", async () => {
-    const { config: publisher } = await published();
-    const checked = vi.fn(() => true);
-    const reader = await (await open()).config("/c", {
-      limits: v.pipe(schemas.limits, v.check(checked)),
-      database: v.pipe(schemas.database, v.check(checked)),
-    });
-    const { database } = reader.documents;
-    await publisher.publish({ limits: { requests: 6 } });
-    await publisher.close();
-    await eventually(() => reader.documents.limits.requests === 6);
-    checked.mockClear();
+  it("parses no more versions for a publication when it keeps more of them", async () => {
+    const { config } = await published();
     using parsed = vi.spyOn(Entry.prototype, "json");
-    await (await open()).put("/c/limits", JSON.stringify({ requests: 7 }));
-    await eventually(() => reader.documents.limits.requests === 7);
-    expect([parsed.mock.calls.length, checked.mock.calls.length]).toEqual([1, 1]);
-    expect(reader.documents.database).toBe(database);
-  });
-
-  it("keeps the object of a default until its document is written", async () => {
-    const client = await open();
-    const config = await client.config("/c", {
-      a: v.optional(v.number()),
-      pool: v.optional(v.any(), () => ({})),
-    });
-    const { pool } = config.documents;
-    await config.publish({ a: 1 });
-    expect(config.documents.pool).toBe(pool);
-    await config.publish({ pool: 2 });
-    expect(config.documents.pool).toBe(2);
-  });
-
-  it("validates a document again that was written with the same value", async () => {
-    const client = await open();
-    await client.put("/c/file", '"secret.txt"');
-    let validations = 0;
-    const config = await client.config("/c", {
-      file: v.pipe(
-        v.string(),
-        v.transform(() => ++validations),
-      ),
-    });
-    await client.put("/c/file", '"secret.txt"');
-    await eventually(() => config.documents.file === 2);
+    const counts: number[] = [];
+    for (let requests = 0; requests < configBounds.versionsMax; requests++) {
+      parsed.mockClear();
+      await config.publish({ limits: { requests } });
+      counts.push(parsed.mock.calls.length);
+    }
+    expect(counts.at(-1)).toBe(counts[2]);
   });
 
   it("does not count malformed versions among those that it keeps", async () => {

@@ -25,25 +25,19 @@ export type Validated<Of extends Schemas> =
 
 /**
  * Validates each document. A missing one is passed to its schema as undefined, so that the schema can have a
- * default. `unreadable` has the issues of those that are not valid JSON. `known` has the results for those that
- * need not be validated again.
+ * default. `unreadable` has the issues of those that are not valid JSON.
  */
 export async function validated<Of extends Schemas>(
   schemas: Of,
   given: ReadonlyMap<string, unknown>,
   unreadable: readonly DocumentIssue[] = [],
-  known: ReadonlyMap<string, unknown> = new Map(),
 ): Promise<Validated<Of>> {
   const documents: Record<string, unknown> = {};
   const issues: DocumentIssue[] = [];
   for (const [name, schema] of Object.entries(schemas)) {
-    const issue = unreadable.find(({ document }) => document === name);
-    if (issue !== undefined) {
-      issues.push(issue);
-      continue;
-    }
-    if (known.has(name)) {
-      documents[name] = known.get(name);
+    const known = unreadable.find(({ document }) => document === name);
+    if (known !== undefined) {
+      issues.push(known);
       continue;
     }
     try {

@@ -120,6 +120,7 @@ describe("transact", () => {
   ])(
     "after a long pause, transact() reads again only if that takes one request: $keys",
     async ({ keys, expected }) => {
+      await client.put("/m", "1");
       using _longest = vi.spyOn(Math, "random").mockReturnValue(0.99);
       const reads: number[] = [];
       await client.transact(async (tx) => {
