@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from "vitest";
-import { ErrorCode } from "#proto";
+import { ErrorCode, wireErrorCode } from "#proto";
 import { eventually } from "../../../../test/eventually.ts";
 import { expectWarnings } from "../../../../test/warnings.ts";
 import { scriptedCluster } from "../../../test-support/scripted-cluster.ts";
@@ -48,7 +48,7 @@ describe("runWhileLocked and runWhileLeading", () => {
       operation.case === "put" || operation.case === "txn";
     for (const code of [ErrorCode.PERMISSION_DENIED, ErrorCode.QUOTA_EXCEEDED]) {
       node.onOperation = (asked) => (isPut(asked) ? { kind: "answer", code } : { kind: "serve" });
-      const refused = { code: ErrorCode[code] };
+      const refused = { code: wireErrorCode(code) };
       await expect(client.runWhileLocked("/l", () => 1)).rejects.toMatchObject(refused);
       await expect(client.everyCron("/c", "* * * * *", () => 1)).rejects.toMatchObject(refused);
       node.onOperation = () => ({ kind: "serve" });
