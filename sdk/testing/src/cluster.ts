@@ -250,6 +250,7 @@ export class TestCluster implements AsyncDisposable {
     return this.#closed;
   }
 
+  /** Same as `close`, for `await using`. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }
