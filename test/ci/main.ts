@@ -5,7 +5,7 @@ import { parseArgs } from "node:util";
 import { optionalTools } from "./optional-tools.ts";
 import { judge, type Report } from "./verdict.ts";
 
-const root = fileURLToPath(new URL("../../../", import.meta.url));
+const root = fileURLToPath(new URL("../../", import.meta.url));
 const { values, positionals } = parseArgs({
   options: { "require-tools": { type: "boolean" }, except: { type: "string", multiple: true } },
   allowPositionals: true,

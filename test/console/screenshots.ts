@@ -33,7 +33,7 @@ for (const { place, file, colorScheme, waitMs } of pictures) {
     viewport: { width: 1120, height: 700 },
   });
   await page.waitForTimeout(waitMs);
-  const path = fileURLToPath(new URL(`../../../docs/${file}`, import.meta.url));
+  const path = fileURLToPath(new URL(`../../docs/${file}`, import.meta.url));
   await page.screenshot({ path });
   process.stdout.write(`${path}\n`);
 }

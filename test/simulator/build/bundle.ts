@@ -161,11 +161,12 @@ export async function bundleServer(folder: string, mutation: Patch): Promise<str
   const bundle = await rolldown({
     input: ["main.ts", "storage/state/state-worker.ts"].map((file) => join(root, "server/src", file)),
     platform: "node",
-    // The real server reads its version from a file next to its folder.
+    // The real server reads its version from a file in its folder.
     plugins: [mutationPlugin(mutation), replacementPlugin(new Map(), new Map([version]), true)],
     logLevel: "warn",
   });
-  const dir = join(folder, mutation.name);
+  // The server looks for its thread in this layout.
+  const dir = join(folder, mutation.name, "dist/server");
   await bundle.write({ dir, format: "esm" });
   await bundle.close();
   return join(dir, "main.js");
