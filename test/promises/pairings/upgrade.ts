@@ -31,11 +31,9 @@ async function tryLocks(client: Quorate): Promise<void> {
   await eventuallyPasses(async () => assert.deepEqual(await collect(client.walk("/new")), []));
 }
 
-/** Throws a command's failure, unless `doctor` has only warned of the unfinished upgrade, which also keeps it from searching the store. */
+/** Throws a command's failure, unless `doctor` has only warned of the unfinished upgrade. */
 function unlessAboutLevels(error: unknown): void {
-  const stdout = String(Object(error).stdout);
-  const warnings = /could not be checked: .*ListNames/i.test(stdout) ? "2 warnings" : "1 warning";
-  if (!stdout.includes("older feature level") || !stdout.includes(`: 0 errors, ${warnings}\n`)) throw error;
+  if (!/older feature level.*: 0 errors, 1 warning\n/s.test(Object(error).stdout ?? "")) throw error;
 }
 
 /**
