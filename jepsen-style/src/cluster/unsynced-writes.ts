@@ -9,6 +9,7 @@ import {
   writeSync,
 } from "node:fs";
 import { join } from "node:path";
+import { pathToFileURL } from "node:url";
 import { programFile } from "#common/package-files";
 import type { Random } from "../random/seeded-random.ts";
 
@@ -38,7 +39,10 @@ export class UnsyncedWrites {
   }
 
   /** Node.js options that record a server's writes. */
-  static readonly nodeOptions: readonly string[] = ["--import", programFile("checker/write-recorder")];
+  static readonly nodeOptions: readonly string[] = [
+    "--import",
+    pathToFileURL(programFile("checker/write-recorder")).href,
+  ];
 
   /** The environment variables that a server needs to record its writes. */
   environmentOf(name: string): Readonly<Record<string, string>> {
