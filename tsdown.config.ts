@@ -47,7 +47,7 @@ function program(name: string, source: string, globals = getters): UserConfig {
     // yargs needs `import.meta.resolve` only for a feature that Quorate does not use.
     define: { "import.meta.resolve": "undefined" },
     inputOptions: { transform: { inject: Object.fromEntries(globals) } },
-    // A node outlives an installation, so only the two `main` programs load anything later.
+    // Only the two `main` programs have parts that most runs do not load.
     outputOptions: {
       ...commonJs,
       comments: false,
@@ -90,6 +90,7 @@ const sdk: UserConfig = {
 };
 
 /** The checker loads the SDK's build, so that a user's workload gets the classes that it imports. */
+const sdkBeside = { "#sdk": "../sdk/index.js" };
 const checkerPrograms = Object.entries(programs).filter(([name]) => name.startsWith("checker/"));
 const checker: UserConfig = {
   ...common,
@@ -104,7 +105,7 @@ const checker: UserConfig = {
   outDir: "dist/checker",
   deps: { neverBundle: ["#sdk"], onlyBundle: false },
   plugins: [notices("index"), manifest("module")],
-  outputOptions: { paths: { "#sdk": "../sdk/index.js" }, comments: { jsdoc: false } },
+  outputOptions: { paths: sdkBeside, comments: { jsdoc: false } },
 };
 
 const page: UserConfig = {
@@ -137,6 +138,6 @@ export default defineConfig([
     entry: "jepsen-style/src/index.ts",
     outDir: checker.outDir,
     deps: checker.deps,
-    outputOptions: { paths: { "#sdk": "../sdk/index.js" } },
+    outputOptions: { paths: sdkBeside },
   },
 ]);

@@ -10,6 +10,7 @@ import {
   readdirSync,
   readFileSync,
   rmSync,
+  statSync,
   symlinkSync,
   writeFileSync,
 } from "node:fs";
@@ -94,7 +95,7 @@ function linkCommands() {
 /** Hashes the names and contents of files, apart from tests. */
 function hashOf(paths) {
   const hash = createHash("sha1");
-  const files = paths.flatMap((path) => (/\.|LICENSE/.test(path) ? path : filesIn(path)));
+  const files = paths.flatMap((path) => (statSync(path).isDirectory() ? filesIn(path) : path));
   for (const file of files.sort()) hash.update(`${file}\0`).update(readFileSync(file));
   return hash.digest("hex");
 }

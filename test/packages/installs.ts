@@ -1,7 +1,8 @@
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { fileURLToPath, pathToFileURL } from "node:url";
+import { pathToFileURL } from "node:url";
+import { root } from "../cli/cli-run.ts";
 import { codeBlocks } from "../readme/code-block.ts";
 import { type Installation, install } from "./installation.ts";
 import { useFromNext } from "./next-app.ts";
@@ -14,7 +15,6 @@ import { use } from "./usage.ts";
 // A git URL installs the last commit. It is not part of `npm test`, because it needs a registry and a POSIX
 // shell.
 
-const root = fileURLToPath(new URL("../../", import.meta.url));
 const NPM_INSTALL = 'npm install "$@"';
 
 /** The paths of the two archives. */
